@@ -163,6 +163,17 @@ bool is_attempted_again(const Incident& it) {
                nullptr;
 }
 
+MaybeMatch registry_outage(const Incident& it) {
+    const auto is_down = [&](const std::string& server) {
+        return it.plan().fault && it.plan().fault->at.command == idle_step_of(server);
+    };
+    const bool is_consumer = !it.record().application && !it.record().is_of_producer;
+    return match_if(is_consumer && it.breaks(Promise::none_lost) && it.plan().then.empty() &&
+                        !it.has_stopped() &&
+                        std::ranges::any_of(it.record().cached_servers, is_down),
+                    it);
+}
+
 MaybeMatch no_retry(const Incident& it) {
     if (is_never_retried(it))
         if (const Action* const reject = first_of(after_error(it), Action::Kind::reject))
@@ -283,6 +294,12 @@ CauseRows consuming_causes() {
                       "earliest for its first start. A new group has no offsets, so it starts "
                       "where auto.offset.reset says."}},
          .lesson = "kafka-commit"},
+        {.name = "registry-outage",
+         .title = "{service} drops a record while the schema registry is down",
+         .test = registry_outage,
+         .repairs = {{"Tell a registry that cannot be reached from a record that cannot be "
+                      "decoded. Retry the first, and set only the second aside."}},
+         .lesson = "dead-letter"},
         {.name = "offset-reset",
          .title = "{service} starts at the end of a partition that has no valid offset",
          .test =

@@ -86,6 +86,10 @@ MaybeMatch endless_retries(const Incident& it) {
                     it);
 }
 
+constexpr const char* keep_subscription =
+    "Add cancelOnError(error -> false) to the StreamReadRequest. By default, the first "
+    "exception cancels the subscription.";
+
 }  // namespace
 
 CauseRows living_causes() {
@@ -101,8 +105,7 @@ CauseRows living_causes() {
          .title = "{service} does not recover from a broken connection",
          .test = no_reconnect,
          .repairs =
-             {{"Add cancelOnError(error -> false) to the StreamReadRequest. By default, the first "
-               "exception cancels the subscription.",
+             {{keep_subscription,
                [](const Incident& it, const Match&) { return it.uses("Spring Data Redis"); }},
               {"Create the queue or the consumer group again when the broker reports that it is "
                "missing, and not only at start-up.",
@@ -132,7 +135,11 @@ CauseRows living_causes() {
         {.name = "uncaught-error",
          .title = "an error stops {service}",
          .test = uncaught_error,
-         .repairs = {{"Catch errors for each message inside the consumer loop. Move a message that "
+         .repairs = {{keep_subscription,
+                      [](const Incident& it, const Match&) {
+                          return it.uses("Spring Data Redis") && it.breaks(Promise::none_deaf);
+                      }},
+                     {"Catch errors for each message inside the consumer loop. Move a message that "
                       "always fails to a dead-letter queue.",
                       [](const Incident& it, const Match&) { return !it.plan().fault; }},
                      {"Catch errors for each message inside the consumer loop, and have the "

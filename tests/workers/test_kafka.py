@@ -120,7 +120,8 @@ class Verdicts(WithKafka):
         publish = ("--broker", "kafka", "--publish", f"'{sys.executable}' '{script}' publish {{keys}}")
         command = (*publish, *ONE, *ALONE, "--first", "--only", "long-outage", "--", sys.executable, script)
         self.gives(0, ["passed", "idle (schema registry)"], *command, "retries")
-        self.gives(1, ["LOST", "the schema registry is down for a minute"], *command, "skips")
+        texts = ["LOST", "the schema registry is down for a minute", "Tell a registry that cannot be reached"]
+        self.gives(1, texts, *command, "skips")
 
     def test_real_time(self):
         self.gives(0, ["passed"], "--real-time", *ONE, *KILLED_AFTER, *consumer("right"))
