@@ -93,6 +93,26 @@ bool turns_on_setting(std::string_view text, const char* name) {
     return false;
 }
 
+/// A server may keep marks of its own in the options of columns, as 15.20 does with `pg_attver`. An
+/// older pg_dump copies them, and its server refuses them. The other options of a column only guide
+/// the planner.
+std::string without_column_marks(std::string dump) {
+    bool is_data = false;
+    for (std::size_t at = 0; at < dump.size();) {
+        const std::string_view line = std::string_view(dump).substr(at, dump.find('\n', at) - at);
+        if (is_data) {
+            is_data = line != "\\.";
+        } else if (line.starts_with("ALTER ") && line.ends_with(");")) {
+            const std::size_t options = line.find(" SET (", line.find(" ALTER COLUMN "));
+            if (line.find("pg_", options) != std::string_view::npos) dump.replace(at, 2, "--");
+        } else {
+            is_data = line.starts_with("COPY ") && line.ends_with(" FROM stdin;");
+        }
+        at += line.size() + 1;
+    }
+    return dump;
+}
+
 class PostgresStore final : public LoggedStore {
 public:
     PostgresStore(const std::string& url, const StoreContext& context)
@@ -119,8 +139,8 @@ public:
         if (!has_original_)
             return "create role postgres login superuser;\n"
                    "create database :\"database\" owner postgres;\n\\connect :\"database\"\n";
-        return dump_of(original_.environment_for_psql(), {},
-                       "read " + original_.url_without_password());
+        return without_column_marks(dump_of(original_.environment_for_psql(), {},
+                                            "read " + original_.url_without_password()));
     }
 
     std::string dump() override {

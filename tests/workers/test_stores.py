@@ -61,6 +61,15 @@ class Postgresql(WithOriginals):
         output = self.gives(0, ["index"], *services, *options)
         self.assertNotIn("go deaf", output)
 
+    def test_marks_of_a_newer_server_are_left_out_and_rows_stay_whole(self):
+        text = "ALTER TABLE ONLY public.orders ALTER COLUMN key SET (pg_future=1);"
+        original = Postgres(self)
+        original.run(f"""{ORDERS} insert into orders values ('{text}');
+            update pg_attribute set attoptions = attoptions || '{{pg_future=1}}'
+            where attrelid = 'orders'::regclass and attname = 'key'""")
+        check = ("--check", f"select '{text}' except select key from orders")
+        self.gives(0, [], *original.option, *api(psql("insert into orders values ('a')")), *check, *LOST)
+
     def test_streaming_replication_is_refused(self):
         script = psql("START_REPLICATION SLOT feed LOGICAL 0/0") + " replication=database"
         self.gives(64, ["streams PostgreSQL's changes"], *schema(ORDERS), *api(script), *LOST)
