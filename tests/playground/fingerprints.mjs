@@ -32,8 +32,10 @@ async function measure() {
         for (const name of stories.filter((each) => each !== "long"))
             fingerprints[name] = (await ask({do: "replay", text: (await ask({do: "open", name})).text})).fingerprint;
     const proofs = [];
+    // A proof stops after one trial if a promise breaks without a fault, unless the story expects that.
+    const expectation = 'expect={"breaks": ["balances_counter_is_right"]}';
     for (const broker of ["redis", "kafka", "rabbitmq", "sqs", "rocketmq", "pulsar"])
-        proofs.push(await timed({do: "prove", text: await textOf("lost-update", [`broker=${broker}`])}));
+        proofs.push(await timed({do: "prove", text: await textOf("lost-update", [`broker=${broker}`, expectation])}));
     const runs = [];
     for (const [name, seeds] of [["signups-with-mail-keys", 500], ["everything-at-once", 500], ["shop-on-kafka", 100]])
         runs.push(await timed({do: "run", text: await textOf(name, [`seeds=${seeds}`])}));
@@ -97,6 +99,7 @@ try {
 
     for (const proof of [quick, ...proofs]) {
         const {report} = nativeSearch(proof, "--no-hints");
+        assert(proof.result.trials > 1, "the proof has injected no fault");
         assert(proof.result.promises.length > 0);
         for (const {name, held, violated} of proof.result.promises) {
             const theirs = report.promises.find((each) => each.name === name).verdicts;
