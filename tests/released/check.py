@@ -12,12 +12,15 @@ This folder is frozen: what is in it never changes, but more can come.
     workers/        workers and an application, with their worker files, cases, --accept and --answers files
     stories/        every story of the chat back end and some of each other system, as a user's own files
     cases/          cases that `run`, `explore` and `explain` wrote with --out
-    traces/         traces that `report` wrote, in versions 2 to 4
+    traces/         traces that `report` wrote, in versions 2 to 5
     course/         lessons and course.json, as `course --copy-lessons` wrote them
     course-0.5/     the same of release 0.5, with a lesson on a pipeline
     class/          exercises that `lesson --exercise` handed out, with the students' answers
     journals/       journals of two shards, which every later build must refuse and leave as they are
     shards/         the same for `redeliver test --shard`: the files that `merge` reads
+    journals-0.6/   journals of release 0.6, which only that build may merge or continue
+    shards-0.6/     the same for the shards of a test
+    evidence/       output folders of tested applications, with only the files that `review` reads
     links/          playground links from the # on, each with a story and a failing trial
     expected.json   what the released program said of each of them
     surface.json    command lines that it accepted, names that it knew, fields that it answered with
@@ -27,7 +30,8 @@ To let it grow, put a file into a folder, or a command line with `null` into sur
 program that is being released with --add: it writes down what is not there yet, and changes nothing else.
 In a command line under "answers", CASES stands for cases/ and RELEASED for this folder, and `&&` separates
 commands of which the last one is measured. An entry never gains fields or names: to record new ones, add
-the command line again with its options in another order.
+the command line again with its options in another order. A command line under "reviews" runs in a copy of
+evidence/, in which accept/ holds the files of workers/accept/.
 
 The entries for applications and for --host need user and network namespaces.
 
@@ -52,6 +56,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import partial
@@ -64,6 +69,8 @@ SEEDS = 5
 NOWHERE = "no-such-thing"
 # The commit of the build that wrote shards/.
 SHARD_WRITER = "4b986740fd38"
+# The commit of the build that wrote journals-0.6/ and shards-0.6/.
+RELEASE_0_6 = "4ac628598058"
 # surface.json lists findings in this order, so add new ones at the end.
 FINDINGS = (
     "LOST", "TWICE", "STUCK", "TAKEN", "ENDED", "OVERTAKEN", "DEAF", "LATE", "HALF DONE", "DIFFERENT",
@@ -157,7 +164,8 @@ def accepted(program: Program, line: str) -> Answer:
 
 
 def names(program: Program, line: str) -> Answer:
-    lists = program.run(*shlex.split(line)).json().values()
+    document = program.run(*shlex.split(line)).json()
+    lists = [document] if isinstance(document, list) else document.values()
     return {each.get("name") or each["path"]: "known" for entries in lists for each in entries}
 
 
@@ -211,6 +219,28 @@ def worker_test(program: Program, line: str) -> Answer:
     return answer | {f"fields.{path}": kind for path, kind in fields(said.json())}
 
 
+def review(program: Program, line: str) -> Answer:
+    """The verdict of `redeliver review` on stored evidence, without the texts that may be reworded."""
+    with tempfile.TemporaryDirectory() as folder:
+        copy = shutil.copytree(HERE / "evidence", Path(folder, "evidence"))
+        shutil.copytree(HERE / "workers/accept", copy / "accept")
+        said = program.run(*shlex.split(line), "--json", folder=copy)
+    print(said.err, end="", file=sys.stderr)
+    report = said.json()
+    return {
+        "exit": said.exit,
+        "outcomes": dict(Counter(each["outcome"] for each in report["tried"])),
+        "findings": sorted(each["what"] for each in report["findings"]),
+        "causes": sorted(each["cause"] for each in report["findings"] if each.get("cause")),
+        "questions": sorted(each["place"] for each in report.get("questions", [])),
+        "operations": {each["name"]: each["outcome"] for each in report.get("operations", [])},
+    }
+
+
+def contents(folder: Path) -> dict[Path, bytes]:
+    return {each: each.read_bytes() for each in folder.rglob("*") if each.is_file()}
+
+
 def journals(program: Program) -> Answer:
     """Only the build that wrote a journal reads it. Another build must say which one that is."""
     answer: Answer = {}
@@ -227,10 +257,6 @@ def journals(program: Program) -> Answer:
 
 def worker_shards(program: Program) -> Answer:
     """Only the build that wrote the shards of a test merges them. Another build must say why it refuses."""
-
-    def contents(folder: Path) -> dict[Path, bytes]:
-        return {each: each.read_bytes() for each in folder.rglob("*") if each.is_file()}
-
     with tempfile.TemporaryDirectory() as folder:
         copy = shutil.copytree(HERE / "shards", Path(folder, "shards"))
         before = contents(copy)
@@ -238,6 +264,21 @@ def worker_shards(program: Program) -> Answer:
         kept = contents(copy) == before
     says_why = SHARD_WRITER in said.err or "version 2" in said.err
     return {"exit": said.exit, "names the build or version": says_why, "keeps the files": kept}
+
+
+def writer_only(program: Program, source: str, writer: str, version: int, line: str) -> Answer:
+    """The build `writer` reads these shards. Any other refuses them, and names that build or the version."""
+    with tempfile.TemporaryDirectory() as folder:
+        copy = shutil.copytree(HERE / source, Path(folder, "shards"))
+        before = contents(copy)
+        said = program.run(*line.split(), folder=Path(folder))
+        kept = contents(copy) == before
+    if program.run("version", "--json").json().get("commit") == writer:
+        is_right = said.exit in (0, 1, 2)
+    else:
+        is_right = said.exit == 64 and (writer in said.err or f"version {version}" in said.err)
+    problem = None if is_right else f"exit code {said.exit}: {said.err.strip()}"
+    return {"problem": problem, "keeps the files": kept}
 
 
 def points(program: Program, student: str) -> Answer:
@@ -417,11 +458,21 @@ def main() -> int:
         ("names", names),
         ("answers", answers),
         ("workers", worker_test),
+        ("reviews", review),
     ):
         check(surface, group, {line: partial(ask, program, line) for line in surface.groups[group]})
     check(expected, "journals", {"version 1": partial(journals, program)})
     if program.run("version", "--json").json().get("commit") != SHARD_WRITER:
         check(expected, "shards", {"version 2": partial(worker_shards, program)})
+    journal_2 = partial(writer_only, program, "journals-0.6", RELEASE_0_6, 2)
+    shards: dict[str, Callable[[], Answer]] = {
+        "merge journal 2": partial(journal_2, "merge shards"),
+        "continue journal 2": partial(
+            journal_2, "explore locked-update --only crash --shard 1/2 --out shards"
+        ),
+        "merge shard 5": partial(writer_only, program, "shards-0.6", RELEASE_0_6, 5, "merge shards"),
+    }
+    check(expected, "writer-only", shards)
     check(expected, "class", {each: partial(points, program, each) for each in ("ada", "grace")})
     module = "node_modules/redeliver"
     helpers: dict[str, Callable[[], Answer]] = {
