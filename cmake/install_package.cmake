@@ -7,6 +7,8 @@ include(CMakePackageConfigHelpers)
 include(GNUInstallDirs)
 
 get_property(libraries GLOBAL PROPERTY REDELIVER_LIBRARIES)
+# Only the page and the tests build the playground, so an installation must not need it.
+list(REMOVE_ITEM layers playground)
 
 # redeliver::redeliver is everything at once.
 add_library(redeliver_everything INTERFACE)
