@@ -2,11 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
+#include <thread>
 
 #include "cli/errors.h"
 #include "cli/explain_search.h"
 #include "cli/files.h"
+#include "cli/fix_checks.h"
 #include "cli/inputs.h"
 #include "cli/interruption.h"
 #include "cli/progress.h"
@@ -72,8 +75,7 @@ public:
         if (!explained) return say_that_nothing_broke();
         keep(explained->shrunk.best);
         explained->file = options_.file;
-        // Without the fault that the search added, `run` would pass with or without a fix.
-        explained->run_command = command(explored_ ? "explore" : "run", broken->scenario);
+        add_checks(*explained, *broken);
         const ExitCode code = tell(*explained);
         return Interruption::has_come() ? Interruption::exit_code() : code;
     }
@@ -85,6 +87,25 @@ private:
         for (const std::string& setting : options_.settings)
             line += " --set " + reports::shell_word(setting);
         return line;
+    }
+
+    void add_checks(explore::ExplainedCase& explained, const Case& broken) const {
+        const Selected story =
+            is_case_
+                ? selected_case(options_.what, broken)
+                : Selected{
+                      options_.what, explored_.value_or(broken.scenario), {}, broken.scenario.name};
+        const std::uint32_t jobs = std::max(std::thread::hardware_concurrency(), 1U);
+        ExploreOptions search;
+        search.jobs = jobs;
+        std::optional<std::filesystem::path> file = repaired_story_path({}, options_.format, story);
+        if (options_.file)
+            file = std::filesystem::path(*options_.file).replace_extension() += "-repaired.json";
+        // Without the fault that the search added, `run` would pass with or without a fix.
+        add_fix_checks(explained, story,
+                       {.command = explored_ ? explore_check(search) : run_check({}, 1, jobs),
+                        .settings = options_.settings,
+                        .file = file});
     }
 
     /// After a signal it is the smallest case by then, with no reasons beyond what its trial shows.
@@ -111,6 +132,7 @@ private:
 
     std::optional<Case> read() {
         Input input = read_input(options_.what);
+        is_case_ = std::holds_alternative<Case>(input);
         if (auto* const recorded = std::get_if<Case>(&input))
             return read_case(std::move(*recorded));
         auto& story = std::get<Scenario>(input);
@@ -209,7 +231,7 @@ private:
         std::string text;
         if (explored_)
             text = "The story has no faults, so it was explored to find this failure.\n\n";
-        text += explanation_text(explained, streams_.look);
+        text += explanation_text(explained, options_.verbosity, streams_.look);
         // The repairs are those of the included story as it stands.
         if (options_.hints == scenarios::Hints::given && options_.settings.empty() &&
             scenarios::user_systems().empty())
@@ -239,7 +261,8 @@ private:
     Streams& streams_;
     std::optional<std::string> promise_ = options_.promise;
     std::optional<Scenario> explored_;  ///< The story, if exploring it found the failure.
-    std::vector<std::string> notes_;    ///< Printed if nothing broke.
+    bool is_case_ = false;
+    std::vector<std::string> notes_;  ///< Printed if nothing broke.
     const Interruption interruption_;
     Progress progress_{streams_.err_is_terminal ? Progress::Watched::yes : Progress::Watched::no, 0,
                        streams_.err_look, streams_.err};

@@ -9,6 +9,7 @@
 #include "cli/format.h"
 #include "cli/run.h"
 #include "explore/explain/explain.h"
+#include "reports/trial/trial_report.h"
 
 namespace redeliver::cli {
 
@@ -24,7 +25,8 @@ struct ExplainOptions {
     scenarios::Patience patience;
     scenarios::Hints hints = scenarios::Hints::given;
     Format format = Format::text;
-    /// Where the shrunk case goes; none writes nothing, so that no command can show it again.
+    reports::Verbosity verbosity = reports::Verbosity::normal;
+    /// Where the shrunk case goes. Without it, no command can show that case again.
     std::optional<std::string> file;
 };
 

@@ -29,6 +29,7 @@ private:
     std::optional<std::string> out_;
     bool json_ = false;
     bool no_hints_ = false;
+    bool verbose_ = false;
 };
 
 }  // namespace redeliver::cli

@@ -20,18 +20,13 @@ using scenarios::Exploration;
 using scenarios::ExploredPromise;
 using scenarios::Scenario;
 
-/// The one that was asked for, or else one of the story's, with the user's own first.
+/// The one that was asked for, or else the first of the story's.
 const ExploredPromise* promise_to_explain(const Scenario& story, const Exploration& result,
                                           const std::optional<std::string>& asked_for) {
-    const ExploredPromise* implied = nullptr;
-    for (const ExploredPromise& promise : result.promises) {
-        const bool counts =
-            asked_for ? promise.name == *asked_for : promise.expected != Expected::nothing;
-        if (!promise.first || !counts) continue;
-        if (!system_of(story).is_implied(promise.name)) return &promise;
-        if (implied == nullptr) implied = &promise;
-    }
-    return implied;
+    for (const ExploredPromise* const promise : broken_promises(story, result))
+        if (asked_for ? promise->name == *asked_for : promise->expected != Expected::nothing)
+            return promise;
+    return nullptr;
 }
 
 std::vector<std::string> what_was_tried(const Scenario& story, const Exploration& result) {
@@ -46,7 +41,7 @@ std::vector<std::string> what_was_tried(const Scenario& story, const Exploration
     for (const ExploredPromise& promise : result.promises)
         if (promise.first && !is_a_cost(story, promise.name))
             notes.push_back(
-                fmt::format("not judged, but broke: {0}; use --promise {0}", promise.name));
+                fmt::format("not required, but broke: {0}; use --promise {0}", promise.name));
     for (std::string& note : design_notes(story, result.coverage)) notes.push_back(std::move(note));
     return notes;
 }
@@ -78,7 +73,7 @@ FailureSearch search_single_faults(const Scenario& story, const ExplainOptions& 
 
     const ExploredPromise* const promise = promise_to_explain(story, result, options.promise);
     if (promise == nullptr) return {.notes = what_was_tried(story, result)};
-    const scenarios::Finding& finding = promise->first.value();
+    const scenarios::Finding& finding = promise->example.value();
     const scenarios::TrialResult trial = scenarios::TrialRunner().run(
         strategy->scenario(), finding.plan, finding.seed, scenarios::Level::ledger);
     return {.broken = make_case(strategy->scenario(), finding.plan, finding.seed, trial),

@@ -16,7 +16,7 @@ namespace redeliver::cli {
 struct ExploreOptions {
     enum class Strategy : std::uint8_t { random, swarm, enumerate, priority, mutate, exhaustive };
 
-    std::string story;
+    std::vector<std::string> stories;  ///< At least one name, file or folder.
     Strategy strategy = Strategy::enumerate;
     /// Prints the table of crash points in place of a search.
     bool is_by_step = false;
@@ -41,7 +41,7 @@ struct ExploreOptions {
     Format format = Format::text;
     bool is_verbose = false;
     scenarios::Hints hints = scenarios::Hints::given;
-    /// Where to write; none writes nothing.
+    /// Where to write the reports and the cases.
     std::optional<std::string> folder;
     /// Runs only this shard, into a journal in `folder`.
     std::optional<JournalHeader> shard = {};
@@ -52,7 +52,7 @@ struct ExploreOptions {
 /// `random`, …, as `--strategy` says it.
 std::string_view text(ExploreOptions::Strategy strategy);
 
-/// `redeliver explore`: one strategy against one story until it has no more or the budget ends.
+/// `redeliver explore`: one strategy against each story, until it has no more or the budget ends.
 ExitCode explore(const ExploreOptions& options, Streams& streams);
 
 }  // namespace redeliver::cli

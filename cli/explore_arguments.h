@@ -27,7 +27,7 @@ private:
     std::uint32_t faults(ExploreOptions::Strategy strategy) const;
     void refuse_what_does_not_apply(ExploreOptions::Strategy strategy) const;
 
-    std::string story_;
+    std::vector<std::string> stories_;
     std::optional<std::string> strategy_;
     std::optional<std::string> faults_;
     std::optional<std::string> depth_;

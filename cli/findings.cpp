@@ -8,6 +8,7 @@
 
 #include "cli/case_page.h"
 #include "cli/files.h"
+#include "cli/fix_checks.h"
 #include "cli/interruption.h"
 #include "reports/text/words.h"
 #include "scenarios/format/codec.h"
@@ -36,15 +37,12 @@ bool is_overshadowed(const std::vector<scenarios::SurpriseReport>& group,
 
 }  // namespace
 
-Findings::Findings(std::optional<std::filesystem::path> folder, std::vector<std::string> settings,
-                   const scenarios::Patience& explaining, scenarios::Hints hints,
-                   Progress& progress, Writing& writing)
-    : folder_(std::move(folder)),
-      settings_(std::move(settings)),
-      hints_(hints),
+Findings::Findings(const RunOptions& options, Progress& progress, Writing& writing)
+    : folder_(options.folder),
+      options_(options),
       progress_(progress),
       writing_(writing),
-      investigator_(explaining, hints,
+      investigator_(options.explaining, options.hints,
                     [&progress](const scenarios::Scenario& story, const scenarios::Patience& left) {
                         Interruption::check();
                         progress.explain(story.name, left.length());
@@ -61,7 +59,8 @@ std::string Findings::by_seed(std::string_view command, const Selected& story,
     std::string text = fmt::format("{} {} {}", system_of(story.scenario).program(), command,
                                    reports::shell_word(story.argument));
     if (!story.seed) text += fmt::format(" --seed {}", seed);  // A case holds its own.
-    for (const std::string& setting : settings_) text += " --set " + reports::shell_word(setting);
+    for (const std::string& setting : options_.settings)
+        text += " --set " + reports::shell_word(setting);
     return text;
 }
 
@@ -109,7 +108,8 @@ reports::Replays Findings::replays_of(const Selected& story, const scenarios::St
     reports::Replays replays{.by_seed =
                                  by_seed("replay", story, first.seed.value_or(result.first_seed))};
     if (!first.seed) return replays;
-    const std::string_view no_hints = hints_ == scenarios::Hints::hidden ? " --no-hints" : "";
+    const std::string_view no_hints =
+        options_.hints == scenarios::Hints::hidden ? " --no-hints" : "";
     if (has_case(story, *first.seed)) {
         replays.by_file = system_of(story.scenario).program() + " replay " +
                           reports::shell_word(path_of(story, *first.seed, "case.json").string());
@@ -149,6 +149,12 @@ Told Findings::tell(const Selected& story, const scenarios::StoryResult& result,
             story.scenario, surprises, !is_explained && !Interruption::has_come());
         if (diagnosis.explained) {
             is_explained = true;
+            add_fix_checks(
+                *diagnosis.explained, story,
+                {.command = run_check(options_.seeds, options_.first_seed, options_.jobs),
+                 .settings = options_.settings,
+                 .file = repaired_story_path(folder_, options_.format, story),
+                 .fixes = folder_ || options_.format == Format::json ? Fixes::all : Fixes::first});
             if (folder_) keep(story, *first.seed, *diagnosis.explained);
         }
         progress_.end(0);

@@ -10,6 +10,7 @@
 #include "cli/files.h"
 #include "cli/inputs.h"
 #include "cli/progress.h"
+#include "cli/run.h"
 #include "explore/explain/diagnosis.h"
 #include "reports/campaign/finding.h"
 #include "reports/text/look.h"
@@ -26,10 +27,8 @@ struct Told {
 /// folder. Once a file cannot be written, it goes on without the folder.
 class Findings {
 public:
-    /// `explaining` is to find out why, of all stories together.
-    Findings(std::optional<std::filesystem::path> folder, std::vector<std::string> settings,
-             const scenarios::Patience& explaining, scenarios::Hints hints, Progress& progress,
-             Writing& writing);
+    /// The options must outlive it.
+    Findings(const RunOptions& options, Progress& progress, Writing& writing);
 
     /// Writes a case for each seed that a surprise names: `FOLDER/<story>/<seed>/case.json`.
     void keep(const Selected& story, const scenarios::StoryResult& result);
@@ -61,8 +60,7 @@ private:
 
     std::optional<std::filesystem::path> folder_;
     std::set<std::filesystem::path> cases_;  ///< That were written.
-    std::vector<std::string> settings_;
-    scenarios::Hints hints_;
+    const RunOptions& options_;
     Progress& progress_;
     Writing& writing_;
     explore::Investigator investigator_;

@@ -18,7 +18,7 @@ const std::string_view after_program = R"(Begin with:
       list the included systems and their stories
   redeliver run
       run them all, and explain each unexpected result
-  redeliver replay crash-before-xack --seed 7
+  redeliver replay four-promises --seed 7
       show one trial step by step: a worker dies between its work and its XACK
   redeliver replay crash-before-xack --seed 7 --at 60
       show the stream, the pending list and the tables after step 60, with changes marked
@@ -32,8 +32,8 @@ const std::string_view after_program = R"(Begin with:
       write mine.json, a commented story of a small system for you to edit
   redeliver mine.json
       run that story; pass a folder to run all stories in it
-  redeliver explore crash-before-xack
-      try every kind of fault at every step of the protocol, one at a time
+  redeliver explore four-promises --only crash
+      try a crash at every step of the protocol; without --only, every kind of fault
   redeliver sweep standard --vary worker.idle_threshold=30s..10m
       compare the values of a setting
   redeliver merge shards
@@ -57,10 +57,10 @@ const std::string_view after_list = R"(Examples:
   redeliver list orders         all stories of one system
   redeliver list dead letter    the stories about a subject
   redeliver list jobs ordering  the same, in one system
-  redeliver list --promises     the promises that a story can expect to hold or to break
-  redeliver list --paths        the rare paths (coverage points) that a story can require
-  redeliver list --faults       the kinds of random fault that a story can use
-  redeliver list --settings     the settings that --set can change, with limits and defaults)";
+  redeliver list promises       the promises that a story can expect to hold or to break
+  redeliver list paths          the rare paths (coverage points) that a story can require
+  redeliver list faults         the random faults of stories, and the single faults of explore
+  redeliver list jobs settings  the settings that --set can change, with limits and defaults)";
 
 const std::string_view after_init =
     R"(The story lists the important settings. Comments say what each one stands for in your code, which
@@ -134,7 +134,8 @@ A condition is a name, one of = < <=, and a number, a share (0.5%) or a duration
 recommends the cheapest values that meet all conditions: fewest actors, then least repeated work,
 then shortest waits. It first tests them with other seeds, and with each value 10 % lower and
 higher. They must also keep the story's promises under every single fault in which the servers keep
-their data. A condition that something must never happen is checked under all single faults.
+their data. A condition that something must never happen is checked under all single faults. If no
+value survives them all, it recommends the best one, names the faults that break it, and exits with 1.
 
 Examples:
   redeliver sweep standard --vary worker.idle_threshold=30s..10m
@@ -165,20 +166,22 @@ const std::string_view after_replay = R"(Examples:
 
 The marks in a timeline (ASCII if the locale is not UTF-8):
   ✂ ! crash     ↻ ^ restart    ‖ = pause     ✗ x lost        ⇉ % claim       ⚑ * promise broken
-  ● o stored    ○ . absorbed   † d dead letter   ⌫ < forgotten   ✚ + heal   ╪ # network or clock)";
+  ● o stored    ○ . absorbed   † d dead letter   ⌫ < forgotten   ╪ # network or clock
+  ✚ + faults end)";
 
 const std::string_view after_explain =
     R"(Shrinks a failing trial for as long as the same promise breaks in the same way. It drops faults,
 messages and actors, moves faults earlier, and rounds times. It then prints the chain of causes,
 checks which faults are needed, and changes one setting at a time to find fixes. With --out, each
-result comes with the command that replays it.
+result comes with the command that replays it. A fix that changes several lines is saved as a
+story of its own, out/STORY/repaired.json, and comes with the command that checks it.
 
 If a story has no faults and its seeds break nothing, explain first tries single faults in it, as
 'explore' does, within --budget-trials and --seconds.
 
 Examples:
   redeliver explain crash-before-xack
-      explain the first seed that breaks a promise, without writing any file
+      explain the first seed that breaks a promise
   redeliver explain crash-before-xack --out small.json
       also save the shrunk case after each improvement
   redeliver explain standard --set worker.deduplicate=none --set database.unique_reply=absent
@@ -203,11 +206,16 @@ const std::string_view after_explore =
 Examples:
   redeliver explore crash-before-xack
       try all single faults, and print the verdict, the reason and a fix
-  redeliver explore crash-before-xack --faults 2
+  redeliver explore stories --only crash --out found
+      try a crash at every step of each story in a folder; found/junit.xml has the results for CI
+  redeliver explore four-promises --faults 2
       also try pairs of crash, lose_request, lose_reply and crash_server, or of the kinds in --only
   redeliver explore standard --strategy swarm --seconds 60 --out found
       search for a minute; found/report.html shows the results, and the first trial that breaks a
       promise is saved in found/standard/<promise>/case.json
+
+A promise under "holds" must hold in every trial, whatever is under "breaks". A fix that changes
+several lines is saved as STORY/repaired.json, in the --out folder or else in out/.
 
 {kinds}
 Reordering: message arrivals, ends of work and process starts can overtake each other if they are

@@ -15,6 +15,7 @@
 #include "cli/program.h"
 #include "cli/story_search.h"
 #include "explore/shrink/shrink.h"
+#include "explore/trial/judgement.h"
 #include "reports/text/words.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/format/codec.h"
@@ -100,13 +101,7 @@ Selected selected(const std::string& argument, const std::vector<std::string>& s
     Input input = read_input(argument);
     if (auto* const recorded = std::get_if<scenarios::Case>(&input)) {
         scenarios::apply_settings(*recorded, settings);
-        const std::uint64_t seed = recorded->seed;
-        const scenarios::Faults& faults = recorded->scenario.faults;
-        const bool breaks_in_all = faults.random.empty() && !faults.pinned.empty();
-        Scenario trial = standing_alone(std::move(*recorded)).scenario;
-        // What breaks in some seeds need not break in this one.
-        if (!breaks_in_all) trial.expect.breaks.clear();
-        return {argument, std::move(trial), seed};
+        return selected_case(argument, std::move(*recorded));
     }
     Selected story{argument, std::get<Scenario>(std::move(input))};
     scenarios::apply_settings(story.scenario, settings);
@@ -181,6 +176,15 @@ Input read_input(const std::string& argument) {
     return scenarios::read_story_or_case(read_file(argument), argument, table);
 }
 
+Selected selected_case(const std::string& argument, scenarios::Case recorded) {
+    const std::uint64_t seed = recorded.seed;
+    const bool breaks_in_all = strikes_always(recorded.scenario);
+    Scenario trial = standing_alone(std::move(recorded)).scenario;
+    // What breaks in some seeds need not break in this one.
+    if (!breaks_in_all) trial.expect.breaks.clear();
+    return {argument, std::move(trial), seed};
+}
+
 std::vector<Selected> select_stories(const std::vector<std::string>& arguments,
                                      const std::vector<std::string>& settings, Takes takes) {
     std::vector<Selected> stories;
@@ -209,13 +213,18 @@ std::vector<Selected> select_stories(const std::vector<std::string>& arguments,
     return stories;
 }
 
+void refuse_case(const Selected& story) {
+    if (story.seed)
+        throw UsageError(fmt::format("{0} is a case, not a story; use {1} replay {0}",
+                                     story.argument, program_name()));
+}
+
 Selected select_story(const std::string& argument, const std::vector<std::string>& settings) {
     if (is_folder(argument))
         throw UsageError(fmt::format("{} is a folder; this command needs one story", argument));
     Selected story = std::move(select_stories({argument}, settings, Takes::stories).front());
-    if (!story.seed) return story;
-    throw UsageError(fmt::format("{} is a case, not a story; use {} replay {}", argument,
-                                 program_name(), argument));
+    refuse_case(story);
+    return story;
 }
 
 }  // namespace redeliver::cli

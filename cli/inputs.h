@@ -36,6 +36,12 @@ struct Selected {
     std::string folder = {};
 };
 
+/// A case as the story of its one trial.
+Selected selected_case(const std::string& argument, scenarios::Case recorded);
+
+/// Throws UsageError if it is a case.
+void refuse_case(const Selected& story);
+
 /// Whether the name of a system stands for all its stories, or for the story of that name.
 enum class Takes : bool { stories, systems };
 

@@ -25,7 +25,7 @@ namespace redeliver::cli {
 
 namespace {
 
-constexpr std::uint64_t journal_version = 2;
+constexpr std::uint64_t journal_version = 3;
 constexpr std::string_view journal_end = "end";
 /// Each entry begins with its story, its next block and its milliseconds.
 constexpr std::ptrdiff_t entry_prefix = 3;
@@ -61,9 +61,9 @@ JournalHeader read_header(const std::string& line, const std::string& path) {
         throw UsageError(
             fmt::format("{}: this is no journal: its first line has no '{}'", path, key));
     };
-    // Version 1 has the same header. It is refused later, with the name of the build that reads it.
+    // Older versions have the same header. They are refused later, with the name of their build.
     if (const std::string& found = member("journal").text;
-        found != "1" && found != std::to_string(journal_version))
+        found != "1" && found != "2" && found != std::to_string(journal_version))
         throw UsageError(fmt::format("{}: found a journal of version {}, allowed is {}", path,
                                      describe(member("journal")), journal_version));
     JournalHeader header{.build = member("build").text, .stories = member("stories").text};

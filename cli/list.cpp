@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -11,12 +12,14 @@
 #include "cli/errors.h"
 #include "cli/program.h"
 #include "cli/story_search.h"
+#include "explore/search/variants.h"
 #include "properties/checking/property.h"
 #include "reports/text/paragraph.h"
 #include "reports/text/text_width.h"
 #include "reports/text/words.h"
 #include "reports/trial/documents.h"
 #include "scenarios/catalog/catalog.h"
+#include "scenarios/catalog/repair_crashes.h"
 #include "scenarios/catalog/settings.h"
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
@@ -102,10 +105,13 @@ std::string entries_text(const std::vector<Entry>& entries, const reports::Look&
     return text;
 }
 
-/// The story, and where its mistake is repaired.
+/// The story, what a crash does to it if it is a repair, and where its own mistake is repaired.
 std::string sentence_of(const scenarios::Scenario& story) {
-    if (!story.repaired_by) return story.story;
-    return story.story + " Repaired: " + story.repaired_by->scenario + ".";
+    std::string text = story.story;
+    if (const auto crashes = scenarios::crash_result_of(story.name))
+        text += " It " + *crashes + ".";
+    if (story.repaired_by) text += " Repaired: " + story.repaired_by->scenario + ".";
+    return text;
 }
 
 /// Too many stories for one screen: a few names of each system, and how to see the rest.
@@ -163,6 +169,21 @@ void list_stories(const ListOptions& options, const reports::Look& look, Output&
     out.print(entries_text(entries, look));
 }
 
+std::string single_faults_text(const Systems& systems, const reports::Look& look) {
+    std::set<scenarios::FaultVariant> kinds;
+    for (const auto* const system : systems)
+        std::ranges::copy(variants_of(*system), std::inserter(kinds, kinds.end()));
+    std::vector<std::string> sentences;
+    sentences.reserve(kinds.size());  // The entries refer to them.
+    std::vector<Entry> entries;
+    for (const scenarios::FaultVariant kind : kinds) {
+        const scenarios::VariantInfo& info = scenarios::info_of(kind);
+        sentences.push_back(fmt::format("{}: {}", scenarios::text(info.victim), info.says));
+        entries.push_back({info.name, sentences.back()});
+    }
+    return entries_text(entries, look);
+}
+
 void list_faults(const ListOptions& options, const reports::Look& look, Output& out) {
     const std::vector<scenarios::FaultInfo> faults = listed_faults(systems_of(options));
     if (options.format == Format::json) return out.print(reports::faults_document(faults));
@@ -171,7 +192,10 @@ void list_faults(const ListOptions& options, const reports::Look& look, Output& 
     std::vector<Entry> entries;
     for (std::size_t i = 0; i < sentences.size(); ++i)
         entries.push_back({faults[i].name, sentences[i]});
-    out.print(entries_text(entries, look));
+    out.print("Random faults, for \"faults\": {\"random\": ...} in a story:\n\n" +
+              entries_text(entries, look));
+    out.print("\nSingle faults, which explore tries at every step; choose them with --only:\n\n" +
+              single_faults_text(systems_of(options), look));
 }
 
 /// What `text_of` gives for each system, under the system's name if there are several.

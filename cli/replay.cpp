@@ -101,12 +101,12 @@ std::string comparison_text(const Case& recorded, const std::optional<Divergence
         look);
 }
 
-std::string judgement_text(const Judgement& judgement, const std::string& harm, const Look& look) {
+std::string judgement_text(const Judgement& judgement, const reports::Trial& trial,
+                           const Look& look) {
     if (judgement.outcome == Judgement::Outcome::as_expected) {
-        const Tone tone = harm.empty() ? Tone::good : Tone::uncertain;
+        const Tone tone = harm_shown(trial).empty() ? Tone::good : Tone::uncertain;
         return reports::paragraph(painted(tone, "verdict", look), "verdict", label_width,
-                                  harm.empty() ? "as expected" : harm + ", as this story shows",
-                                  look);
+                                  expected_verdict(trial), look);
     }
     std::string text;
     for (const std::string& complaint : judgement.complaints) {
@@ -217,11 +217,13 @@ private:
             streams_.out.print(
                 timeline(*trial.result.recording, breaches_of(trial), options_.detail, look) +
                 "\n");
-            streams_.out.print(trial_verdicts(trial, look));
+            const bool is_brief = options_.detail == reports::Detail::biography;
+            streams_.out.print(trial_verdicts(
+                trial, is_brief ? reports::Verbosity::normal : reports::Verbosity::verbose, look));
         }
         if (wanted.recorded)
             streams_.out.print(comparison_text(*wanted.recorded, divergence, look));
-        streams_.out.print(judgement_text(judgement, harm_shown(trial), look));
+        streams_.out.print(judgement_text(judgement, trial, look));
     }
 
     ExitCode show_state(scenarios::TrialRunner& runner, const Wanted& wanted) {

@@ -18,13 +18,17 @@
 #include "cli/shard.h"
 #include "cli/written.h"
 #include "explore/search/campaign.h"
+#include "explore/search/enumeration.h"
+#include "explore/search/exploration_judgement.h"
 #include "explore/search/seed_counts.h"
 #include "reports/campaign/bug_bench.h"
 #include "reports/campaign/catalogue_screen.h"
 #include "reports/campaign/load_text.h"
 #include "reports/campaign/story_lines.h"
+#include "reports/campaign/story_notes.h"
 #include "reports/campaign/suite.h"
 #include "reports/text/words.h"
+#include "scenarios/catalog/repair_crashes.h"
 #include "scenarios/catalog/settings.h"
 #include "scenarios/story/load.h"
 #include "sim/fault_table.h"
@@ -35,12 +39,6 @@ namespace {
 
 using scenarios::Scenario;
 using scenarios::StoryResult;
-
-bool takes_many_trials(const scenarios::SurpriseReport& surprise) {
-    using scenarios::Surprise;
-    return surprise.what == Surprise::promise_vacuous ||
-           surprise.what == Surprise::path_unreached || surprise.what == Surprise::not_repaired;
-}
 
 /// Whether the setting says that the system lacks something: `database.unique_reply=absent`.
 bool removes_a_safeguard(const Scenario& story, const std::string& setting) {
@@ -57,8 +55,7 @@ public:
           stories_(select_stories(options.stories, options.settings)),
           lines_(scenarios(), most_seeds(), streams.look),
           progress_(watched(), all_trials(), streams.err_look, streams.err),
-          findings_(options.folder, options.settings, options.explaining, options.hints, progress_,
-                    writing_) {}
+          findings_(options, progress_, writing_) {}
 
     ExitCode run() {
         check_seeds();
@@ -77,7 +74,8 @@ public:
         if (Interruption::has_come()) return Interruption::exit_code();
         if (!refused_.empty()) throw UsageError(fmt::format("{}", fmt::join(refused_, "; ")));
         const bool is_bug_amiss = bugs_ && !bugs_->is_as_it_should_be();
-        if (totals_.wrong > 0 || is_bug_amiss) return ExitCode::not_as_expected;
+        if (totals_.wrong > 0 || is_bug_amiss || has_headline_failed_)
+            return ExitCode::not_as_expected;
         return totals_.unproven > 0 ? ExitCode::inconclusive : ExitCode::as_expected;
     }
 
@@ -97,8 +95,7 @@ private:
             if (!talks()) continue;
             const StoryResult& result = results_.back();
             std::string lines = lines_.line(story.scenario, result);
-            if (stories_.size() <= few_stories)
-                lines += lines_.notes(reports::promise_notes(result));
+            if (stories_.size() <= few_stories) lines += lines_.notes(claims_of(story, result));
             if (!options_.stories.empty()) lines += lines_.notes(notes_of(story, result));
             say(lines);
         }
@@ -117,8 +114,22 @@ private:
                 say(reports::system_line(system, std::span(results_).subspan(first),
                                          streams_.look));
         }
-        say("\n" + reports::headline_promises(results_, streams_.look) + "\n");
+        say("\n" + headline());
         if (!unexpected.empty()) say(lines_.heading() + unexpected);
+    }
+
+    /// Explores the headline story with crashes. Empty if a signal has come.
+    std::string headline() {
+        const auto seeds = std::ranges::find(results_, reports::headline_story, &StoryResult::name);
+        if (seeds == results_.end() || Interruption::has_come()) return {};
+        const Scenario& story =
+            stories_[static_cast<std::size_t>(seeds - results_.begin())].scenario;
+        const auto strategy = enumerate(story, {.variants = {scenarios::FaultVariant::crash}});
+        const scenarios::Exploration crashes =
+            scenarios::explore(story, *strategy, {.jobs = options_.jobs});
+        has_headline_failed_ =
+            judge(story, crashes, 0).outcome != scenarios::Conclusion::as_expected;
+        return reports::headline_promises(story, *seeds, crashes, streams_.look) + "\n";
     }
 
     ExitCode run_shard(const JournalHeader& shard, const std::string& folder) {
@@ -269,7 +280,7 @@ private:
                                      ? merged(story)
                                      : run_story(story.scenario, campaign_options(story, nullptr));
             // One trial is judged as `replay` does: what takes many to be shown is not missing.
-            if (story.seed) std::erase_if(result.surprises, takes_many_trials);
+            if (story.seed) std::erase_if(result.surprises, scenarios::takes_many_trials);
             return result;
         } catch (const sim::PlanError& error) {  // The other stories are judged all the same.
             const std::string why = refusal_of(error);
@@ -292,9 +303,18 @@ private:
         return true;
     }
 
+    std::vector<std::string> claims_of(const Selected& story, const StoryResult& result) const {
+        std::vector<std::string> notes = reports::promise_notes(story.scenario, result);
+        // The stored result is that of the included story as it stands.
+        if (!is_file(story.argument) && options_.settings.empty())
+            if (const auto crashes = scenarios::crash_result_of(story.argument))
+                notes.push_back("this repair " + *crashes);
+        return notes;
+    }
+
     std::vector<std::string> notes_of(const Selected& story, const StoryResult& result) const {
         std::vector<std::string> notes =
-            reports::notes_of(result, guards_.back(), streams_.look.charset);
+            reports::notes_of(story.scenario, result, guards_.back(), streams_.look.charset);
         // A case has every key of each message, although its user has written none of them.
         if (!story.seed && (is_file(story.argument) || !options_.settings.empty()))
             for (const std::string& key : system_of(story.scenario).ignored_keys(story.scenario))
@@ -312,7 +332,9 @@ private:
         for (const std::string& setting :
              without_effect(story.scenario, result.first_seed, result.seeds))
             if (!breaks || !removes_a_safeguard(story.scenario, setting))
-                notes.push_back(fmt::format("{} has no effect here", setting));
+                notes.push_back(
+                    fmt::format("{} has no effect here{}", setting,
+                                result.faults == 0 ? ", where no fault was tried" : ""));
         return notes;
     }
 
@@ -413,6 +435,7 @@ private:
     std::vector<std::optional<scenarios::Guards>> guards_;  ///< Of each.
     std::vector<std::string> refused_;  ///< Stories with an impossible fault, and why it is.
     std::optional<scenarios::BugBench> bugs_;
+    bool has_headline_failed_ = false;
 };
 
 }  // namespace

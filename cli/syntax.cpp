@@ -138,6 +138,15 @@ Option Syntax::story(const char* placeholder, std::string& text, const char* say
     return story;
 }
 
+Option Syntax::stories(const char* placeholder, std::vector<std::string>& texts,
+                       const char* says) const {
+    const Option stories = option("story", placeholder, texts, says);
+    const scenarios::SystemKind* const own = own_system();
+    if (own == nullptr) return stories.required();
+    texts = {std::string(own->name())};
+    return stories;
+}
+
 void Syntax::teach(std::string_view text) const { command_->footer(for_this_program(text)); }
 
 void Syntax::hide() const { command_->group(""); }

@@ -50,6 +50,9 @@ public:
     /// The story or the file that a command is about. It may be left out where only one can be
     /// meant.
     Option story(const char* placeholder, std::string& text, const char* says) const;
+    /// The same for one or more.
+    Option stories(const char* placeholder, std::vector<std::string>& texts,
+                   const char* says) const;
     /// What the help teaches below the options.
     void teach(std::string_view text) const;
 

@@ -44,7 +44,7 @@ std::string crash_cause(const StepContext& context) {
 void fault_fired_line(const StepContext& context, Line& line) {
     line.what = "fault";
     line.detail =
-        fmt::format("fault {} of the plan strikes", context.payload<FaultFired>().fault + 1);
+        fmt::format("fault {} of the plan fires", context.payload<FaultFired>().fault + 1);
 }
 
 void crashed_line(const StepContext& context, Line& line) {
@@ -168,8 +168,8 @@ void slowed_line(const StepContext& context, Line& line) {
 }
 
 void healed_line(const StepContext& context, Line& line) {
-    line.what = "heal";
-    line.detail = "the faults are over, what was broken is repaired";
+    line.what = "faults end";
+    line.detail = "what was broken is repaired";
     const std::uint32_t lapsed = context.payload<Healed>().lapsed;
     if (lapsed > 0) line.detail += fmt::format("; {} lapsed", sim::counted(lapsed, "fault"));
 }
@@ -247,8 +247,7 @@ std::string request_text(const StepContext& context) {
 }
 
 std::string fault_fired_sentence(const StepContext& context) {
-    return fmt::format("fault {} of the plan strikes",
-                       context.payload<sim::FaultFired>().fault + 1);
+    return fmt::format("fault {} of the plan fires", context.payload<sim::FaultFired>().fault + 1);
 }
 
 std::string crashed_sentence(const StepContext& context) {

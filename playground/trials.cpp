@@ -105,16 +105,12 @@ Json edit_json(const scenarios::Variation::Edit& edit) {
 }
 
 Json fix_json(const scenarios::Variation& change) {
-    std::vector<std::string> settings;
-    settings.reserve(change.edits.size());
-    for (const auto& edit : change.edits) settings.push_back(edit.path + "=" + edit.after);
-    if (settings.empty()) settings.push_back(change.setting);
     return {{"is_proven", change.is_fix()},
             {"summary", reports::fix_summary(change)},
             {"proof", change.proof.is_finished ? reports::proof_text(change.proof) : ""},
             {"also_breaks", change.also_breaks},
             {"edits", reports::json_list(change.edits, edit_json)},
-            {"set", settings}};
+            {"set", change.settings()}};
 }
 
 }  // namespace
@@ -177,7 +173,7 @@ Json prove(const Scenario& story, std::vector<scenarios::FaultVariant> kinds,
     };
     std::vector<std::string> tried;
     for (const reports::Fact& fact : reports::facts_of(explored)) {
-        if (fact.label == "singles" || fact.label == "coverage") tried.push_back(fact.text);
+        if (fact.label == "faults" || fact.label == "coverage") tried.push_back(fact.text);
         if (fact.label == "races") tried.push_back("races: " + fact.text);
     }
     const bool is_explained = std::ranges::any_of(result.promises, [](const auto& each) {

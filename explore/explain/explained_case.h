@@ -21,8 +21,6 @@ struct ExplainedCase {
     std::optional<std::string> file = {};
     /// Where its page was written, with the step at which it opens.
     std::optional<std::string> page = {};
-    /// The command that runs the story, to which the options of a fix can be added.
-    std::string run_command = {};
 
     const scenarios::PromiseVerdict& broken() const;
 };

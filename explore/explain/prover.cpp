@@ -80,7 +80,9 @@ bool Prover::prove(Variation& change) try {
     change.proof = {};
     if (!try_single_faults(change)) return false;
     find_longest_outage(change);
-    change.harm = harm_of(runner_, story_, broken_, change);
+    change.harm = change.price.has_endless_retry || change.proof.has_endless_retry
+                      ? "a healthy message can be retried without end, and never settles"
+                      : harm_of(runner_, story_, broken_, change);
     change.only_retries_longer |= is_amount && change.proof.longest_outage;
     change.proof.is_finished = !proof_budget_.has_ended();
     return true;
@@ -143,6 +145,7 @@ bool Prover::try_single_faults(Variation& change) {
         const auto result = run(trial, ample_events + 20 * trials.events_without_faults());
         if (!result) break;
         ++proof.trials;
+        proof.has_endless_retry |= result->has_endless_healthy_retry;
         for (const Violation& violation : violations_in(*result)) {
             const auto& [promise, breach] = violation;
             const bool is_explained = promise == breakage_.promise;
@@ -150,6 +153,10 @@ bool Prover::try_single_faults(Variation& change) {
                 if (is_explained) ++proof.beyond_deadline;
                 continue;
             }
+            // A story that fails a promise under `holds` has accepted those under `breaks`.
+            if (expected_of(story_, promise) == Expected::breaks &&
+                expected_of(story_, breakage_.promise) == Expected::holds)
+                continue;
             // If the story expects nothing of a promise, it matters only whether it held at all.
             const bool is_judged =
                 is_explained || expected_of(story_, promise) != Expected::nothing;

@@ -19,6 +19,8 @@ struct Price {
     properties::Outcomes before;
     properties::Outcomes after;
     std::uint64_t seeds = most_seeds;
+    /// With the change, a healthy message is retried without end in some seed.
+    bool has_endless_retry = false;
 };
 
 /// A trial in which a changed system violates a promise.
@@ -40,6 +42,18 @@ struct Proof {
     std::uint64_t beyond_deadline = 0;
     /// The longest outage that the case survives, if a longer one breaks it.
     std::optional<Duration> longest_outage = {};
+    /// After some fault, a healthy message is retried without end.
+    bool has_endless_retry = false;
+};
+
+/// The command with which a user confirms a change, and what it will say.
+struct FixCheck {
+    std::string command;
+    std::optional<std::string> file = {};  ///< The repaired story, if it was saved.
+    /// Why the command will not exit with 0, one sentence each.
+    std::vector<std::string> remains = {};
+    /// The trials that were run, if a limit stopped the check before its end.
+    std::optional<std::uint64_t> stopped_after = {};
 };
 
 /// A change to the system with which the whole story keeps the promise that the case broke, and
@@ -80,6 +94,16 @@ struct Variation {
     bool drops_messages = false;
     /// What it does to healthy messages, as a clause. Empty if it does no harm.
     std::string harm = {};
+    /// The command line adds it, because only that knows how the story was run.
+    std::optional<FixCheck> check = {};
+
+    /// The change as arguments of `--set`, one for each edit.
+    std::vector<std::string> settings() const {
+        std::vector<std::string> all;
+        all.reserve(edits.size());
+        for (const Edit& edit : edits) all.push_back(edit.path + "=" + edit.after);
+        return all.empty() ? std::vector{setting} : all;
+    }
 
     bool is_fix() const {
         return proof.is_finished && !proof.still_broken_by && proof.newly_broken.empty() &&

@@ -93,7 +93,7 @@ std::optional<Price> WholeStory::price_of(const std::string& setting, Change cha
         const CappedTrials capped(runner_, 100'000 + growth * before_->events);
         const auto after = run(changed, Until::one_is_worse, {first_seed, seeds});
         if (!after || !after->has_held) return {};
-        Price price{before_->outcomes, after->outcomes, seeds};
+        Price price{before_->outcomes, after->outcomes, seeds, after->has_endless_retry};
         if (does_more_harm(price)) return {};
         if (change != Change::value) {
             // Its command, which the user pastes next, runs these seeds.
@@ -154,6 +154,7 @@ std::optional<WholeStory::Tally> WholeStory::run(const Scenario& story, Until un
         tally.outcomes.add(result.outcomes);
         tally.struck += plan.faults.size() - result.inert_faults.size();
         tally.has_held |= verdict_of(result, promise_).holds == Holds::holds;
+        tally.has_endless_retry |= result.has_endless_healthy_retry;
         tally.events = std::max(tally.events, result.events);
         add_broken(result, tally.broken);
         ++tally.seeds;

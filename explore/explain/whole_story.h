@@ -35,6 +35,7 @@ private:
         properties::Outcomes outcomes;
         std::vector<std::string> broken;  ///< Promises, in any seed.
         bool has_held = false;
+        bool has_endless_retry = false;  ///< Of a healthy message.
         std::uint64_t seeds = 0;
         std::uint64_t events = 0;  ///< Of the longest trial.
         std::uint64_t struck = 0;  ///< Faults, in all trials.

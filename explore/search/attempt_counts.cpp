@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "explore/search/example_rank.h"
 #include "explore/search/journal.h"
 #include "properties/checking/property.h"
 #include "sim/choices.h"
@@ -25,6 +26,19 @@ bool count_verdict(ExploredPromise& promise, std::uint64_t number, const Attempt
         return promise.expected == Expected::holds;
     }
     return false;
+}
+
+/// Keeps the finding with the lowest rank, and of those the earliest. A journal stores no plans.
+void pass_finding(JournalEntry& entry, std::optional<Finding>& finding) {
+    constexpr unsigned attempt_bits = 56;
+    std::optional<std::uint64_t> own;
+    if (finding) own = std::uint64_t{finding->rank} << attempt_bits | finding->attempt;
+    std::optional<std::uint64_t> best = own;
+    entry.least(best);
+    if (best && best != own)
+        finding = Finding{.attempt = *best & ((std::uint64_t{1} << attempt_bits) - 1),
+                          .plan = {},
+                          .rank = static_cast<std::uint8_t>(*best >> attempt_bits)};
 }
 
 void count_hits(Exploration& counts, const Attempt& attempt, const TrialResult& result) {
@@ -71,16 +85,22 @@ AttemptCounts::AttemptCounts(const Scenario& story, const Strategy& strategy) {
     counts.operations = system_of(story).operations(story);
 }
 
-void AttemptCounts::count(std::uint64_t number, const Attempt& attempt, const TrialResult& result,
-                          std::optional<std::uint64_t> base_behaviour) {
+void AttemptCounts::count(const Scenario& story, std::uint64_t number, const Attempt& attempt,
+                          const TrialResult& result, std::optional<std::uint64_t> base_behaviour) {
     ++counts.tried;
     counts.fingerprint += sim::mix(number, result.fingerprint);
     behaviours.add(result.behaviour, number);
     if (is_cut_short(result)) ++counts.inconclusive;
     bool broke = false;
-    for (std::size_t index = 0; index < counts.promises.size(); ++index)
-        broke |=
-            count_verdict(counts.promises[index], number, attempt, result.verdicts[index].verdict);
+    for (std::size_t index = 0; index < counts.promises.size(); ++index) {
+        ExploredPromise& promise = counts.promises[index];
+        const properties::Verdict& verdict = result.verdicts[index].verdict;
+        broke |= count_verdict(promise, number, attempt, verdict);
+        if (verdict.holds != properties::Holds::violated) continue;
+        const std::uint8_t rank = example_rank(story, attempt, result, verdict);
+        if (!promise.example || rank < promise.example->rank)
+            promise.example = Finding{number, attempt.seed, attempt.plan, rank};
+    }
     for (std::size_t index = 0; index < counts.reached.size(); ++index)
         if (result.reached[index].count > 0) ++counts.reached[index].count;
     counts.coverage.count(result);
@@ -101,11 +121,8 @@ void AttemptCounts::pass(JournalEntry& entry) {
         for (std::uint64_t* const count : {&promise.held, &promise.violated, &promise.vacuous,
                                            &promise.inconclusive, &promise.excused})
             entry.sum(*count);
-        std::optional<std::uint64_t> first;
-        if (promise.first) first = promise.first->attempt;
-        entry.least(first);
-        if (first && (!promise.first || promise.first->attempt != *first))
-            promise.first = Finding{.attempt = *first, .plan = {}};
+        pass_finding(entry, promise.first);
+        pass_finding(entry, promise.example);
     }
     for (ReachedPath& path : counts.reached) entry.sum(path.count);
     counts.coverage.pass(entry);

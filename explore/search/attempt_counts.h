@@ -16,8 +16,8 @@ struct AttemptCounts {
     AttemptCounts(const Scenario& story, const Strategy& strategy);
 
     /// `number` counts all attempts of the exploration from 1, and grows from call to call.
-    void count(std::uint64_t number, const Attempt& attempt, const TrialResult& result,
-               std::optional<std::uint64_t> base_behaviour);
+    void count(const Scenario& story, std::uint64_t number, const Attempt& attempt,
+               const TrialResult& result, std::optional<std::uint64_t> base_behaviour);
     /// Writes all counts, or adds those of the entry. A finding keeps only its number.
     void pass(JournalEntry& entry);
     /// Moves the counts out, with their behaviours.

@@ -179,6 +179,15 @@ void check(StoryResult& story, const Scenario& scenario, const SeedCounts& share
              {}});
 }
 
+void list_fired_faults(StoryResult& story, const Scenario& scenario, const SeedCounts& share) {
+    for (std::size_t fault = 0; fault < share.pinned_struck.size(); ++fault)
+        if (share.pinned_struck[fault] > 0)
+            story.pinned_fired.push_back(scenario.faults.pinned[fault]);
+    std::size_t index = 0;
+    for (const auto& [kind, intensity] : scenario.faults.random)
+        if (share.random_fired[index++] > 0) story.random_fired.push_back(kind);
+}
+
 }  // namespace
 
 AddressBook survey(TrialRunner& runner, const Scenario& scenario) {
@@ -219,6 +228,11 @@ bool is_wrong(const SurpriseReport& surprise) {
     return true;
 }
 
+bool takes_many_trials(const SurpriseReport& surprise) {
+    return surprise.what == Surprise::promise_vacuous ||
+           surprise.what == Surprise::path_unreached || surprise.what == Surprise::not_repaired;
+}
+
 bool StoryResult::is_wrong() const { return std::ranges::any_of(surprises, scenarios::is_wrong); }
 
 StoryResult run_story(const Scenario& scenario, const CampaignOptions& options) {
@@ -237,6 +251,7 @@ StoryResult run_story(const Scenario& scenario, const CampaignOptions& options) 
                       .faults_cut_short = share.faults_cut_short,
                       .surprises = {}};
     story.coverage = share.coverage;
+    list_fired_faults(story, scenario, share);
     story.distinct_behaviours = share.behaviours.count();
     story.behaviours_are_estimated = share.behaviours.weight() > 1;
     check(story, scenario, share);

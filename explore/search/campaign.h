@@ -80,6 +80,8 @@ struct SurpriseReport {
 
 /// Whether something was wrong rather than merely not shown.
 bool is_wrong(const SurpriseReport& surprise);
+/// Whether it says nothing about a single trial, such as that of a case.
+bool takes_many_trials(const SurpriseReport& surprise);
 
 /// What the seeds of a story came to.
 struct StoryResult {
@@ -101,6 +103,9 @@ struct StoryResult {
     /// There were too many behaviours to count them exactly: see Behaviours.
     bool behaviours_are_estimated = false;
     Coverage coverage = {};
+    /// The story's pinned faults and kinds of random fault that fired in at least one seed.
+    sim::FaultPlan pinned_fired = {};
+    std::vector<FaultKind> random_fired = {};
 
     bool as_expected() const { return surprises.empty(); }
     /// Whether one of the surprises is.

@@ -64,13 +64,11 @@ Reach reach_of(const Site& site, sim::Point point, const Single& first, sim::Ste
     return Reach::after;
 }
 
-/// A story that is meant to break is explored in any case, to show what it is there to show.
 bool fails_unexpectedly(const Scenario& story, const TrialResult& result) {
-    return story.expect.breaks.empty() &&
-           std::ranges::any_of(result.verdicts, [&](const PromiseVerdict& each) {
-               return each.verdict.holds == properties::Holds::violated &&
-                      expected_of(story, each.name) == Expected::holds;
-           });
+    return std::ranges::any_of(result.verdicts, [&](const PromiseVerdict& each) {
+        return each.verdict.holds == properties::Holds::violated &&
+               expected_of(story, each.name) == Expected::holds;
+    });
 }
 
 /// A repeated failure brings its message to a dead-letter handler long after the baseline has

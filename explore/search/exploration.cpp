@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <numeric>
+#include <tuple>
 #include <utility>
 
 #include "explore/search/attempt_counts.h"
@@ -117,8 +118,8 @@ private:
         const Batch batch = std::exchange(uncounted_, {});
         AttemptCounts& into = options_.journal ? unwritten_ : sum_;
         for (std::size_t index = 0; index < batch.attempts.size(); ++index)
-            into.count(batch.before + index + 1, batch.attempts[index], results_[index],
-                       strategy_.base_behaviour());
+            into.count(strategy_.scenario(), batch.before + index + 1, batch.attempts[index],
+                       results_[index], strategy_.base_behaviour());
         results_.clear();
         if (batch.attempts.empty() || options_.journal == nullptr) return;
         unwritten_end_ = batch.block + stride_;
@@ -168,15 +169,19 @@ private:
     /// Gives findings from the journal their plans, which it does not store.
     void restore_findings(const Batch& batch) {
         for (ExploredPromise& promise : sum_.counts.promises)
-            if (is_among(promise.first, batch.before, batch.attempts.size())) {
-                const Attempt& attempt = batch.attempts[promise.first->attempt - batch.before - 1];
-                promise.first = Finding{promise.first->attempt, attempt.seed, attempt.plan};
+            for (std::optional<Finding>* const kept : {&promise.first, &promise.example}) {
+                if (!is_among(*kept, batch.before, batch.attempts.size())) continue;
+                Finding& finding = kept->value();
+                const Attempt& attempt = batch.attempts[finding.attempt - batch.before - 1];
+                finding.seed = attempt.seed;
+                finding.plan = attempt.plan;
             }
     }
 
     bool has_finding_in(std::uint64_t attempts) const {
         return std::ranges::any_of(sum_.counts.promises, [&](const ExploredPromise& promise) {
-            return is_among(promise.first, taken_, attempts);
+            return is_among(promise.first, taken_, attempts) ||
+                   is_among(promise.example, taken_, attempts);
         });
     }
 
@@ -220,6 +225,18 @@ std::uint64_t Exploration::new_of_late() const {
     return behaviour_weight *
            static_cast<std::uint64_t>(new_behaviours.end() -
                                       std::ranges::upper_bound(new_behaviours, from));
+}
+
+std::vector<const ExploredPromise*> broken_promises(const Scenario& story,
+                                                    const Exploration& result) {
+    std::vector<const ExploredPromise*> broken;
+    for (const ExploredPromise& promise : result.promises)
+        if (promise.example) broken.push_back(&promise);
+    std::ranges::stable_sort(broken, {}, [&](const ExploredPromise* promise) {
+        return std::tuple(promise->expected, system_of(story).is_implied(promise->name),
+                          promise->example.value().rank);
+    });
+    return broken;
 }
 
 Exploration explore(const Scenario& story, Strategy& strategy, const ExplorationOptions& options) {

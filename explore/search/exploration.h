@@ -32,6 +32,7 @@ struct Finding {
     std::uint64_t attempt = 0;
     std::uint64_t seed = 1;
     Plan plan;
+    std::uint8_t rank = 0;  ///< See example_rank.
 };
 
 /// What all attempts did to one promise.
@@ -44,6 +45,8 @@ struct ExploredPromise {
     std::uint64_t inconclusive = 0;
     std::uint64_t excused = 0;  ///< Breaches, not attempts.
     std::optional<Finding> first;
+    /// The violation that is easiest to understand. It is there if `first` is.
+    std::optional<Finding> example = {};
 };
 
 /// What came of one kind of fault at one point of a kind of operation.
@@ -88,6 +91,12 @@ struct Exploration {
 
 /// Attempts between two lessons.
 inline constexpr std::size_t attempts_per_batch = 256;
+
+/// The promises that broke, in the order in which to explain them: those that should hold, those
+/// that should break, and the others. In each group, the author's own come before those that the
+/// system adds, and then those with the better example.
+std::vector<const ExploredPromise*> broken_promises(const Scenario& story,
+                                                    const Exploration& result);
 
 /// Runs what a strategy wants until it has no more or the budget is spent.
 Exploration explore(const Scenario& story, Strategy& strategy, const ExplorationOptions& options);

@@ -28,13 +28,12 @@ public:
         if (minimum_hits_ > 0)
             for (const std::string& few : too_few_hits(result_, minimum_hits_)) doubt(few);
         if (result_.scope.end == Scope::End::ahead)
-            doubt_what_is_to_hold(
-                result_.scope.orders.slack.count() > 0
-                    ? "not complete: the budget ran out before every order was tried"
-                    : "the budget ran out before everything was tried");
+            doubt_unless_shown(result_.scope.orders.slack.count() > 0
+                                   ? "not complete: the budget ran out before every order was tried"
+                                   : "the budget ran out before everything was tried");
         if (result_.inconclusive > 0)
             doubt(fmt::format("{} hit a limit on steps or time",
-                              counted(result_.inconclusive, "attempt")));
+                              counted(result_.inconclusive, "trial")));
         if (uses_own_faults() && judgement_.outcome == ExplorationJudgement::Outcome::as_expected)
             if (const auto why = why_faults_miss_the_work(story_)) doubt(*why);
         judge_coverage(faults);
@@ -46,7 +45,8 @@ private:
         for (const ExploredPromise& promise : result_.promises)
             if (promise.expected == Expected::holds && promise.violated > 0)
                 object(fmt::format("{} was expected to hold, but broke without any fault",
-                                   promise.name));
+                                   promise.name),
+                       promise.name);
         judgement_.notes = design_warnings(story_, result_.coverage);
         return std::move(judgement_);
     }
@@ -54,7 +54,7 @@ private:
     void judge_coverage(FaultChoice faults) {
         // Beside a failure or a search that was cut short, a missed branch is no further verdict.
         if (faults == FaultChoice::narrowed || judgement_.outcome == Conclusion::wrong ||
-            result_.scope.end == Scope::End::ahead || broke_as_stated()) {
+            result_.scope.end == Scope::End::ahead || is_shown()) {
             judgement_.notes = design_notes(story_, result_.coverage);
             return;
         }
@@ -68,9 +68,9 @@ private:
     }
 
     bool uses_own_faults() const { return result_.scope.strikes == Scope::Strikes::of_story; }
-    bool is_meant_to_break() const { return !story_.expect.breaks.empty(); }
-    bool broke_as_stated() const {
-        return is_meant_to_break() &&
+    /// A story that only lists `breaks` needs no further trial once those have broken.
+    bool is_shown() const {
+        return !story_.expect.breaks.empty() && to_hold(story_).empty() &&
                std::ranges::none_of(result_.promises, [](const ExploredPromise& promise) {
                    return promise.expected == Expected::breaks && promise.violated == 0;
                });
@@ -78,41 +78,36 @@ private:
 
     // Not by moving a string: GCC 12 then gives false warnings about array bounds.
     void say(std::string_view sentence) { judgement_.sentences.emplace_back(sentence); }
-    void object(std::string_view sentence) {
-        judgement_.outcome = ExplorationJudgement::Outcome::wrong;
+    void add_problem(Conclusion outcome, std::string_view sentence, std::string_view promise) {
+        if (judgement_.outcome != Conclusion::wrong) judgement_.outcome = outcome;
+        judgement_.problems.push_back({outcome, promise, std::string(sentence)});
         say(sentence);
     }
-    void doubt(std::string_view sentence) {
-        if (judgement_.outcome == ExplorationJudgement::Outcome::as_expected)
-            judgement_.outcome = ExplorationJudgement::Outcome::inconclusive;
-        say(sentence);
+    void object(std::string_view sentence, std::string_view promise) {
+        add_problem(Conclusion::wrong, sentence, promise);
     }
-
-    /// What leaves open whether a promise holds is of no account once a story that is meant to
-    /// break has shown what it is there to show.
-    void doubt_what_is_to_hold(std::string_view sentence) {
-        broke_as_stated() ? say(sentence) : doubt(sentence);
+    void doubt(std::string_view sentence, std::string_view promise = {}) {
+        add_problem(Conclusion::inconclusive, sentence, promise);
+    }
+    void doubt_unless_shown(std::string_view sentence) {
+        is_shown() ? say(sentence) : doubt(sentence);
     }
 
     void judge(const ExploredPromise& promise) {
-        const std::string attempts = counted(result_.tried, "attempt");
-        const std::string often = fmt::format("in {} of {}", grouped(promise.violated), attempts);
+        const std::string_view name = promise.name;
+        const std::string trials = counted(result_.tried, "trial");
+        const std::string often = fmt::format("in {} of {}", grouped(promise.violated), trials);
         const std::optional<Surprise> surprise = surprise_of(promise, story_, 1);
         if (surprise == Surprise::promise_vacuous) {
-            doubt_what_is_to_hold(fmt::format("{} was never tested", promise.name));
-        } else if (surprise == Surprise::promise_broken && is_meant_to_break() &&
-                   !uses_own_faults()) {
-            say(fmt::format("{} broke too, {}, under faults that are not in the story",
-                            promise.name, often));
+            doubt(fmt::format("{} was never tested", name), name);
         } else if (surprise == Surprise::promise_broken) {
-            object(fmt::format("{} was expected to hold, but broke {}", promise.name, often));
+            object(fmt::format("{} was expected to hold, but broke {}", name, often), name);
         } else if (surprise && uses_own_faults()) {
-            object(
-                fmt::format("{} was expected to break, but did not in {}", promise.name, attempts));
+            object(fmt::format("{} was expected to break, but did not in {}", name, trials), name);
         } else if (surprise) {
-            doubt(fmt::format("{} was expected to break, but no attempt broke it", promise.name));
+            doubt(fmt::format("{} was expected to break, but no trial broke it", name), name);
         } else if (promise.expected == Expected::breaks) {
-            say(fmt::format("{} broke as expected, {}", promise.name, often));
+            say(fmt::format("{} broke as expected, {}", name, often));
         }
     }
 

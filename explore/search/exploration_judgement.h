@@ -1,23 +1,28 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "explore/search/exploration.h"
 
 namespace redeliver::scenarios {
 
-/// How an exploration did against its story.
-///
-/// A strategy that uses the story's own faults is judged as `run` judges. One that tries other
-/// faults says nothing about what a story that is meant to break `holds`: those faults are not the
-/// story's, so what else they break is shown and not judged. A story that is not meant to break has
-/// to stand them all.
+/// How an exploration did against its story. A promise under `holds` must hold in every trial,
+/// whatever is under `breaks`.
 struct ExplorationJudgement {
     using Outcome = Conclusion;
+    /// One reason why the outcome is not as expected.
+    struct Problem {
+        Outcome outcome;
+        std::string_view promise;  ///< Empty if it is about the whole search.
+        std::string sentence;
+    };
+
     Outcome outcome;
-    /// One sentence each.
+    /// One sentence each: the problems, and what broke as expected.
     std::vector<std::string> sentences;
+    std::vector<Problem> problems = {};
     /// What does not bear on the outcome.
     std::vector<std::string> notes = {};
     /// The paths of the coverage points that make it inconclusive, and show no mistake.

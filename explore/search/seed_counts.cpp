@@ -43,6 +43,7 @@ void pass_outcomes(properties::Outcomes& outcomes, JournalEntry& entry) {
          {&outcomes.messages, &outcomes.lost, &outcomes.answered_twice, &outcomes.worked_twice,
           &outcomes.redelivered, &outcomes.unawaited})
         entry.sum(*count);
+    outcomes.poison_executions = entry.pass(outcomes.poison_executions);
     properties::Waits waits;
     waits.add_unanswered(entry.pass(outcomes.waits.unanswered()));
     const auto& answered = outcomes.waits.answered();
@@ -115,7 +116,9 @@ private:
 }  // namespace
 
 SeedCounts::SeedCounts(const Scenario& scenario)
-    : coverage(Coverage::of(scenario)), pinned_struck(scenario.faults.pinned.size()) {
+    : coverage(Coverage::of(scenario)),
+      pinned_struck(scenario.faults.pinned.size()),
+      random_fired(scenario.faults.random.size()) {
     for (const properties::PromiseInfo& promise : system_of(scenario).promises())
         promises.push_back({.name = promise.name,
                             .expected = expected_of(scenario, promise.name),
@@ -125,16 +128,24 @@ SeedCounts::SeedCounts(const Scenario& scenario)
     violating.resize(promises.size());
 }
 
-void SeedCounts::count(const Scenario& scenario, const Plan& plan, const TrialResult& result,
+void SeedCounts::count(const Scenario& scenario, const DrawnPlan& drawn, const TrialResult& result,
                        std::uint64_t seed) {
+    const Plan& plan = drawn.plan;
     ++seeds;
     outcomes.add(result.outcomes);
     coverage.count(result);
     faults += plan.faults.size();
     faults_struck += plan.faults.size() - result.inert_faults.size();
     faults_cut_short += result.faults_cut_short;
-    for (std::uint32_t fault = 0; fault < pinned_struck.size(); ++fault)
-        if (std::ranges::count(result.inert_faults, fault) == 0) ++pinned_struck[fault];
+    const auto& kinds = scenario.faults.random;
+    for (std::uint32_t fault = 0; fault < plan.faults.size(); ++fault) {
+        if (std::ranges::count(result.inert_faults, fault) > 0) continue;
+        if (const std::optional<FaultKind> kind = drawn.kinds.at(fault))
+            ++random_fired.at(
+                static_cast<std::size_t>(std::distance(kinds.begin(), kinds.find(*kind))));
+        else
+            ++pinned_struck.at(fault);
+    }
     fingerprint += sim::mix(seed, result.fingerprint);
     // Only `explore` reports when a behaviour first appeared.
     behaviours.add(result.behaviour, 0);
@@ -178,6 +189,8 @@ void SeedCounts::add(const SeedCounts& others) {
     faults_cut_short += others.faults_cut_short;
     for (std::size_t fault = 0; fault < pinned_struck.size(); ++fault)
         pinned_struck[fault] += others.pinned_struck[fault];
+    for (std::size_t kind = 0; kind < random_fired.size(); ++kind)
+        random_fired[kind] += others.random_fired[kind];
     keep_least(wrong_total_seed, others.wrong_total_seed);
     keep_least(inconclusive_seed, others.inconclusive_seed);
 }
@@ -201,6 +214,7 @@ void SeedCounts::pass(JournalEntry& entry) {
     for (ReachedPath& path : reached) entry.sum(path.count);
     coverage.pass(entry);
     for (std::uint64_t& count : pinned_struck) entry.sum(count);
+    for (std::uint64_t& count : random_fired) entry.sum(count);
     entry.least(wrong_total_seed);
     entry.least(inconclusive_seed);
     pass_outcomes(outcomes, entry);
@@ -244,8 +258,9 @@ SeedCounts run_seeds(const Scenario& story, const CampaignOptions& options) {
         SeedCounts counts(scenario);
         try {
             for (std::uint64_t seed = options.first_seed + first; counts.seeds < seeds; ++seed) {
-                const Plan plan = runner.planner.draw(seed).plan;
-                counts.count(scenario, plan, runner.trials.run(plan, seed, Level::ledger), seed);
+                const DrawnPlan drawn = runner.planner.draw(seed);
+                counts.count(scenario, drawn, runner.trials.run(drawn.plan, seed, Level::ledger),
+                             seed);
             }
         } catch (const Interrupted&) {
             sum.add(block, std::move(counts), false);

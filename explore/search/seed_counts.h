@@ -23,6 +23,8 @@ struct SeedCounts {
     std::uint64_t faults_cut_short = 0;  ///< By `faults.until`.
     /// For each fault that the story pins, the seeds in which it fired.
     std::vector<std::uint64_t> pinned_struck;
+    /// For each kind under `faults.random`, in the order of that map, the faults that fired.
+    std::vector<std::uint64_t> random_fired;
     std::optional<std::uint64_t> wrong_total_seed;
     std::optional<std::uint64_t> inconclusive_seed;
     /// For each promise, the first seeds that violate it.
@@ -30,7 +32,7 @@ struct SeedCounts {
 
     explicit SeedCounts(const Scenario& scenario);
 
-    void count(const Scenario& scenario, const Plan& plan, const TrialResult& result,
+    void count(const Scenario& scenario, const DrawnPlan& drawn, const TrialResult& result,
                std::uint64_t seed);
     void add(const SeedCounts& others);
     /// Writes all counts, or reads them. Only new, empty counts may be read.

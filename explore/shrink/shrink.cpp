@@ -99,11 +99,12 @@ Patience without_one_trial(Patience patience) {
 class Shrinker {
 public:
     Shrinker(TrialRunner& runner, Case broken, Breakage breakage, std::vector<std::string> kept,
-             std::vector<std::string> paths, const ShrinkOptions& options)
+             std::vector<std::string> paths, bool loses, const ShrinkOptions& options)
         : runner_(runner),
           options_(options),
           kept_(std::move(kept)),
           paths_(std::move(paths)),
+          loses_(loses),
           budget_(without_one_trial(options.patience)),
           whole_(std::move(broken)) {
         shrunk_.best = whole_;
@@ -225,6 +226,7 @@ private:
         budget_.spend(result.events);
         if (breakage_of(result, candidate.plan, shrunk_.breakage.promise) != shrunk_.breakage)
             return false;
+        if (loses_ && result.outcomes.lost == 0) return false;
         const bool breaks_more = std::ranges::any_of(kept_, [&](const std::string& promise) {
             return verdict_of(result, promise).holds == Holds::violated;
         });
@@ -262,6 +264,7 @@ private:
     const ShrinkOptions& options_;
     std::vector<std::string> kept_;
     std::vector<std::string> paths_;
+    bool loses_;  // A user loses a message, which the smaller case must show too.
     std::optional<std::string> repair_;
     TrialBudget budget_;
     Case whole_;
@@ -290,9 +293,10 @@ std::optional<Shrunk> shrink(TrialRunner& runner, const Case& broken,
     // Without the hashes of the old trial, which are about none of the new ones.
     Case from = make_case(broken.scenario, broken.plan, broken.seed, result);
     from.plan.schedule = spelled_out(broken.plan.schedule, result);
+    const bool loses = breakage->breach == properties::Breach::owed && result.outcomes.lost > 0;
     return Shrinker(runner, std::move(from), *std::move(breakage),
                     kept_promises(broken.scenario, result),
-                    insisted_paths(broken.scenario, result, *promise), options)
+                    insisted_paths(broken.scenario, result, *promise), loses, options)
         .run();
 }
 

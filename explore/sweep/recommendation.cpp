@@ -67,10 +67,12 @@ public:
         choice.promising = promising.size();
         const std::size_t most_taken = has_many_ ? 1 : most_fit;
         std::optional<Candidate> first_failure;
+        std::vector<Candidate> broken_by_faults;
         for (std::size_t at = 0; at < std::min(promising.size(), most_looks); ++at) {
             Candidate candidate = look_at(promising[at]);
             const bool is_fit = candidate.fails == Candidate::Fails::nowhere;
             const bool is_over = candidate.fails == Candidate::Fails::not_checked;
+            if (fails_only_under_faults(candidate)) broken_by_faults.push_back(candidate);
             if (is_fit) {
                 choice.fit.push_back(std::move(candidate));
             } else if (!first_failure || is_over) {
@@ -79,11 +81,39 @@ public:
             if (choice.fit.size() == most_taken || is_over) break;
         }
         if (!choice.fit.empty()) return choice;
-        choice.nearest = first_failure ? std::move(first_failure) : nearest();
+        const bool is_interrupted =
+            first_failure && first_failure->fails == Candidate::Fails::not_checked;
+        if (!is_interrupted) choice.nearest = most_robust(broken_by_faults);
+        choice.is_nearest_best = choice.nearest.has_value();
+        if (!choice.nearest) choice.nearest = first_failure ? std::move(first_failure) : nearest();
         return choice;
     }
 
 private:
+    static bool fails_only_under_faults(const Candidate& candidate) {
+        return candidate.fails == Candidate::Fails::under_single_fault &&
+               !candidate.singles.by.empty() && !candidate.singles.breaks_without_fault;
+    }
+
+    /// The cheapest of those that the fewest kinds of fault break.
+    std::optional<Candidate> most_robust(const std::vector<Candidate>& cheapest_first) {
+        std::optional<Candidate> best;
+        const auto is_better = [&](const Candidate& each) {
+            return !best || each.singles.by.size() < best->singles.by.size();
+        };
+        for (Candidate candidate : cheapest_first) {
+            if (!is_better(candidate)) continue;
+            // `breaks_as_before` has cut its checks short, so more kinds may break it.
+            if (candidate.other_seeds == 0) {
+                suspects_.clear();
+                candidate = look_at(candidate.combination);
+            }
+            if (fails_only_under_faults(candidate) && is_better(candidate))
+                best = std::move(candidate);
+        }
+        return best;
+    }
+
     bool meets_all(const Measurement& measurement) const {
         return measurement.seeds > 0 && !measurement.first_broken(to_hold(grid_.story())) &&
                std::ranges::all_of(options_.wishes,

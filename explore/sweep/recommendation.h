@@ -38,6 +38,9 @@ struct Recommendation {
     std::vector<Candidate> fit;
     /// Of those that do not: the one that comes nearest, where none is fit.
     std::optional<Candidate> nearest;
+    /// Whether `nearest` has passed every check but some kinds of single fault, and no candidate
+    /// survives more kinds. It is then recommended, with those faults.
+    bool is_nearest_best = false;
     /// How many meet all conditions in the table.
     std::size_t promising = 0;
 };

@@ -70,7 +70,10 @@ SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& w
     std::set<FaultVariant> by;
     for (std::size_t at = 0; at < attempts.size(); ++at) {
         if (!singles.broken_promise) singles.broken_promise = promises[at];
-        if (attempts[at].plan.faults.empty()) continue;
+        if (attempts[at].plan.faults.empty()) {
+            singles.breaks_without_fault |= promises[at].has_value();
+            continue;
+        }
         ++singles.tried;
         if (broke[at] == 0 && !promises[at]) continue;
         ++singles.broke;

@@ -22,6 +22,7 @@ struct SingleFaults {
     std::vector<std::string> settings = {};
     /// The first promise that broke. If `broke` is 0, two overlapping messages broke it.
     std::optional<std::string> broken_promise = {};
+    bool breaks_without_fault = false;
 
     bool passes() const { return broke == 0 && !broken_promise; }
 };

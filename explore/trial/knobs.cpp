@@ -105,6 +105,19 @@ std::optional<std::string> value_in(const Scenario& scenario, std::string_view p
     return found->value;
 }
 
+std::vector<std::string> safeguards_off(const Scenario& scenario) {
+    std::vector<std::string> off;
+    for (const Knob& knob : knobs_of(scenario)) {
+        const Setting* const setting = find_setting(scenario, knob.path);
+        if (setting == nullptr || setting->role != Setting::Role::choice) continue;
+        // A system lists all words as mistakes to keep a choice, such as the broker, out of advice.
+        const bool is_mistake = std::ranges::count(setting->mistakes, knob.value) > 0 &&
+                                setting->mistakes.size() != knob.words.size();
+        if (is_mistake || setting->without == knob.value) off.push_back(knob.set_to(knob.value));
+    }
+    return off;
+}
+
 std::optional<std::string> path_of(std::string_view pointer) {
     if (!pointer.starts_with(system_prefix)) return {};
     std::string path{pointer.substr(system_prefix.size())};

@@ -34,6 +34,10 @@ Scenario as_usual(const Scenario& scenario);
 /// What a knob is in another scenario; nothing if it has none of this path.
 std::optional<std::string> value_in(const Scenario& scenario, std::string_view path);
 
+/// The settings with which the story lacks a safeguard or makes a known mistake, as `--set` takes
+/// them: `republisher.republish=never`.
+std::vector<std::string> safeguards_off(const Scenario& scenario);
+
 /// `/system/worker/claim` as `--set` takes it, `worker.claim`; nothing for what is no value of a
 /// system.
 std::optional<std::string> path_of(std::string_view pointer);

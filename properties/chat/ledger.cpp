@@ -302,6 +302,8 @@ struct Handled {
         all.answered_twice += one_if(message.replies > 1);
         all.worked_twice += one_if(message.executions > message.failures + 1);
         all.redelivered += one_if(message.was_redelivered);
+        if (intention.content == model::Content::poison)
+            all.poison_executions = std::max(all.poison_executions, message.executions);
         if (message.replies > 0) {
             all.waits.add(intention.answered_at - intention.submitted_at);
         } else if (!is_hopeless(intention.content)) {

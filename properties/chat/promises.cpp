@@ -31,9 +31,13 @@ std::vector<PromiseInfo> ask_all() {
             {.name = name,
              .promise = property->promise(),
              .broken_by = property->broken_by(),
-             .is_cost = name == "work_is_executed_once" || name == "work_never_overlaps",
+             .is_cost = name == "work_is_executed_once" || name == "work_never_overlaps" ||
+                        name == "poison_work_is_bounded",
              // Most stories submit nothing twice.
-             .may_be_vacuous = name == "one_run_per_intention"});
+             .may_be_vacuous = name == "one_run_per_intention",
+             .excused_if = name == "poison_is_isolated"
+                               ? "a fault interrupted the delivery, or another worker claimed it"
+                               : ""});
     }
     return infos;
 }

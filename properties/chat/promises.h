@@ -11,6 +11,7 @@
 #include "properties/chat/one_run_per_intention.h"
 #include "properties/chat/pending_list_drains.h"
 #include "properties/chat/poison_is_isolated.h"
+#include "properties/chat/poison_work_is_bounded.h"
 #include "properties/chat/replies_keep_session_order.h"
 #include "properties/chat/stream_growth_is_bounded.h"
 #include "properties/chat/work_is_executed_once.h"
@@ -19,10 +20,10 @@
 namespace redeliver::properties {
 
 /// Every promise there is, the four of the headline first.
-using Promises =
-    std::tuple<ExactlyOneReply, NoRunLost, PoisonIsIsolated, RepliesKeepSessionOrder,
-               NothingHealthyIsDeadLettered, WorkIsExecutedOnce, WorkNeverOverlaps,
-               PendingListDrains, StreamGrowthIsBounded, NoAcknowledgementBeforeEffect,
-               OneRunPerIntention, AnsweredRunsExist, PublishedRunsExist, NoUserGivesUp>;
+using Promises = std::tuple<ExactlyOneReply, NoRunLost, PoisonIsIsolated, RepliesKeepSessionOrder,
+                            NothingHealthyIsDeadLettered, WorkIsExecutedOnce, WorkNeverOverlaps,
+                            PendingListDrains, StreamGrowthIsBounded, NoAcknowledgementBeforeEffect,
+                            OneRunPerIntention, AnsweredRunsExist, PublishedRunsExist,
+                            NoUserGivesUp, PoisonWorkIsBounded>;
 
 }  // namespace redeliver::properties

@@ -78,6 +78,8 @@ struct PromiseInfo {
     sim::Duration deadline = {};
     /// It is about a share of the load, so a case with fewer messages would show something else.
     bool needs_whole_load = false;
+    /// When it excuses something in any story, as a clause. Empty if only Terms::excuse can.
+    std::string_view excused_if = {};
 };
 const std::vector<PromiseInfo>& promises();
 

@@ -49,6 +49,7 @@ void Outcomes::add(const Outcomes& others) {
     redelivered += others.redelivered;
     unawaited += others.unawaited;
     waits.add(others.waits);
+    poison_executions = std::max(poison_executions, others.poison_executions);
 }
 
 }  // namespace redeliver::properties

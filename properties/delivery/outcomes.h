@@ -44,6 +44,8 @@ struct Outcomes {
     std::uint64_t redelivered = 0;
     std::uint64_t unawaited = 0;  ///< Nobody has said what must come of them.
     Waits waits;                  ///< Of all that can be answered.
+    /// The most executions of any one poison message. Only the chat back end counts them.
+    std::uint64_t poison_executions = 0;
 
     void add(const Outcomes& others);
 };

@@ -54,7 +54,7 @@ std::uint64_t found_in(const BugBench& bench) {
 std::string bug_bench_html(const BugBench& bench, std::string_view cases) {
     std::string html = fmt::format(
         "<p>{} of {} found. Each bug is one wrong value in a small system, and has occurred in "
-        "real systems. The column of a strategy shows how many attempts it needed to find the bug, "
+        "real systems. The column of a strategy shows how many trials it needed to find the bug, "
         "or - if it did not find it.</p>\n",
         found_in(bench), counted(bench.bugs.size(), "bug"));
     for (const std::string& complaint : bench.complaints)

@@ -77,7 +77,7 @@ std::string bug_bench_text(const BugBench& bench, const Look& look) {
     for (const BugResult& result : bench.bugs) add_row(table, result);
     std::string text = table.render(look);
     text +=
-        "\nEach strategy: the median attempts and milliseconds to find the bug. baseline: how many "
+        "\nEach strategy: the median trials and milliseconds to find the bug. baseline: how many "
         "of 1,000\nseeds found it without faults. faults: how many found it with random faults, of "
         "those in which its\npromise broke. shrunk: the faults + messages, and the steps, of the "
         "smallest case.\n\n";

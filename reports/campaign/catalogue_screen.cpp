@@ -5,47 +5,50 @@
 #include <algorithm>
 
 #include "reports/campaign/story_lines.h"
+#include "reports/campaign/story_notes.h"
 #include "reports/text/columns.h"
 #include "reports/text/words.h"
-#include "scenarios/catalog/catalog.h"
 #include "sim/ensure.h"
 
 namespace redeliver::reports {
 
 namespace {
 
-using scenarios::PromiseResult;
 using scenarios::StoryResult;
 
 constexpr std::string_view system_columns = "{:8}  {:>7}  {:>17}  {:>9}  {}";
 
-struct HeadlinePromise {
+struct HeadlineRow {
     std::string words;
-    std::string_view story;
-    std::string_view promise;
+    std::vector<std::string_view> promises;
 };
 
-std::vector<HeadlinePromise> four_promises() {
-    constexpr std::string_view poison = "poison-to-dead-letter";
-    const auto deliveries = scenarios::find_story(poison).value().system.worker.poison_threshold;
-    return {{"Each run gets exactly one reply", "crash-before-xack", "exactly_one_reply"},
-            {"No run is lost", "crash-before-xack", "no_run_lost"},
-            {fmt::format("Poison is dead-lettered after {} deliveries", deliveries), poison,
-             "poison_is_isolated"},
-            {"Ordering breaks in a consumer group", "order-breaks-in-a-group",
-             "replies_keep_session_order"}};
+std::vector<HeadlineRow> headline_rows(const scenarios::Scenario& story) {
+    return {{"Each run gets exactly one reply", {"exactly_one_reply"}},
+            {"No run is lost", {"no_run_lost"}},
+            {fmt::format("Poison is dead-lettered after {} deliveries",
+                         system_of(story).thresholds(story).deliveries),
+             {"poison_is_isolated", "poison_work_is_bounded"}},
+            {"Ordering breaks in a consumer group", {"replies_keep_session_order"}}};
 }
 
-/// `held 50/50`, or `FAIL: broke 3/50`.
-Cell headline_result(const StoryResult& result, std::string_view name) {
-    const auto promise = std::ranges::find(result.promises, name, &PromiseResult::name);
-    sim::ensure(promise != result.promises.end(), "a headline story checks its promise");
-    const std::string text = promise->violated > 0
-                                 ? fmt::format("broke {}/{}", promise->violated, result.seeds)
-                                 : fmt::format("held {}/{}", promise->held, result.seeds);
-    if (result.as_expected()) return {text, Tone::good};
-    if (result.is_wrong()) return {"FAIL: " + text, Tone::bad};
-    return {"UNPROVEN: " + text, Tone::uncertain};
+/// `held 50/50`, or `FAIL: broke 3/50`. Of several promises, the worst counts.
+template <class Counts>
+Cell headline_cell(const scenarios::Scenario& story, const HeadlineRow& row,
+                   const std::vector<Counts>& promises, std::uint64_t trials) {
+    std::uint64_t held = trials;
+    std::uint64_t violated = 0;
+    bool is_wrong = false;
+    for (const std::string_view name : row.promises) {
+        const auto promise = std::ranges::find(promises, name, &Counts::name);
+        sim::ensure(promise != promises.end(), "the headline story checks its promises");
+        held = std::min(held, promise->held);
+        violated = std::max(violated, promise->violated);
+        is_wrong |= surprise_of(*promise, story, 1).has_value();
+    }
+    const std::string text = fmt::format("{} {}/{}", violated > 0 ? "broke" : "held",
+                                         violated > 0 ? violated : held, trials);
+    return is_wrong ? Cell{"FAIL: " + text, Tone::bad} : Cell{text, Tone::good};
 }
 
 }  // namespace
@@ -67,22 +70,22 @@ std::string system_line(std::string_view system, std::span<const StoryResult> re
            "\n";
 }
 
-std::string headline_promises(std::span<const StoryResult> results, const Look& look) {
+std::string headline_promises(const scenarios::Scenario& story, const StoryResult& seeds,
+                              const scenarios::Exploration& crashes, const Look& look) {
     Columns rows{{{.gap = 0}, {}, {}}};
-    rows.add({{"promise (a run is one chat message)", Tone::faint},
-              {"story", Tone::faint},
-              {"seeds", Tone::faint}});
-    for (const HeadlinePromise& each : four_promises()) {
-        const auto result = std::ranges::find(results, each.story, &StoryResult::name);
-        if (result == results.end() || result->seeds == 0) continue;
-        rows.add({{each.words}, {std::string(each.story)}, headline_result(*result, each.promise)});
-    }
+    rows.add({{story.name + " (a run is one chat message)", Tone::faint},
+              {"its seeds", Tone::faint},
+              {"a crash at each step", Tone::faint}});
+    for (const HeadlineRow& row : headline_rows(story))
+        rows.add({{row.words},
+                  headline_cell(story, row, seeds.promises, seeds.seeds),
+                  headline_cell(story, row, crashes.promises, crashes.tried)});
     // A narrow terminal must not cut off the results, which come last.
     Look uncut = look;
     uncut.width = unlimited_width;
     return rows.render(uncut) + R"(
-Replay a crash between the work and its XACK:
-  redeliver replay crash-before-xack --seed 7
+Replay its crashes, one of them between the work and its XACK:
+  redeliver replay four-promises --seed 7
 'redeliver list WORD' finds stories, and 'run --verbose' prints a row for each.
 )";
 }

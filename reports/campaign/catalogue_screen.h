@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "explore/search/campaign.h"
+#include "explore/search/exploration.h"
 #include "reports/text/look.h"
 
 /// A run of all included stories, on one screen of 80 columns and 24 lines.
@@ -15,8 +16,12 @@ std::string systems_heading(const Look& look);
 std::string system_line(std::string_view system, std::span<const scenarios::StoryResult> results,
                         const Look& look);
 
-/// The four promises that a new user should see first, each with the result of its story, and the
-/// commands to try next. A promise whose story did not run is left out.
-std::string headline_promises(std::span<const scenarios::StoryResult> results, const Look& look);
+/// The story whose promises a new user should see first.
+inline constexpr std::string_view headline_story = "four-promises";
+
+/// Its four promises, with their results in its own seeds and under a crash at every step. Then the
+/// commands to try next.
+std::string headline_promises(const scenarios::Scenario& story, const scenarios::StoryResult& seeds,
+                              const scenarios::Exploration& crashes, const Look& look);
 
 }  // namespace redeliver::reports

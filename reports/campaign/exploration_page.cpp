@@ -33,10 +33,9 @@ Finding finding_of(const Explored& explored, const ReplayableBreach& breach) {
         *std::ranges::find(promises, breach.promise, &ExploredPromise::name);
     Finding finding;
     finding.objections.push_back(
-        {.sentence =
-             fmt::format("{} broke in {} of {}, first in the {}: {}", breach.promise,
-                         grouped(promise.violated), counted(explored.result.tried, "attempt"),
-                         ordinal(promise.first->attempt), said_of(promise.expected)),
+        {.sentence = fmt::format("{} broke in {} of {}, first in the {}: {}", breach.promise,
+                                 grouped(promise.violated), counted(explored.result.tried, "trial"),
+                                 ordinal(promise.first->attempt), said_of(promise.expected)),
          .promise = std::string(scenarios::sentence_of(explored.story, breach.promise))});
     for (const std::string& command : breach.commands)
         finding.commands.push_back(
@@ -47,21 +46,20 @@ Finding finding_of(const Explored& explored, const ReplayableBreach& breach) {
     return finding;
 }
 
-/// Nothing for what the story does not speak of, or breaks by faults that are not its own.
-std::optional<Outcome> outcome_of(Expected expected, Outcome of_all) {
+/// Of a promise that broke. Nothing if the story does not list it.
+std::optional<Outcome> outcome_of(Expected expected) {
     if (expected == Expected::breaks) return Outcome::as_expected;
-    if (expected == Expected::holds && of_all == Outcome::wrong) return Outcome::wrong;
+    if (expected == Expected::holds) return Outcome::wrong;
     return {};
 }
 
 std::string findings_section(const Explored& explored,
-                             const std::vector<ReplayableBreach>& breaches, Outcome outcome) {
+                             const std::vector<ReplayableBreach>& breaches) {
     if (breaches.empty()) return {};
     std::string html = "<section id=\"findings\">\n<h2>Promises that broke</h2>\n";
     for (const ReplayableBreach& breach : breaches) {
         const Expected expected = expected_of(explored.story, breach.promise);
-        html += findings_html(breach.promise, outcome_of(expected, outcome),
-                              {finding_of(explored, breach)},
+        html += findings_html(breach.promise, outcome_of(expected), {finding_of(explored, breach)},
                               &breach == &breaches.front() ? Folded::no : Folded::yes);
     }
     return html + "</section>\n";
@@ -109,7 +107,7 @@ std::string exploration_page(const Explored& explored,
         .sentence = fmt::format("{} {}", explored.story.name, did(judgement.outcome)),
         .about = explored.story.story,
         .facts = {{"strategy", std::string(explored.strategy)},
-                  {"attempts", grouped(result.tried)},
+                  {"trials", grouped(result.tried)},
                   {"behaviours", (result.behaviour_weight > 1 ? "about " : "") +
                                      grouped(result.distinct_behaviours())},
                   {"seconds", fmt::format("{:.1f}", result.seconds)},
@@ -125,9 +123,8 @@ std::string exploration_page(const Explored& explored,
     for (const std::string& note : judgement.notes)
         html += fmt::format("<li>Note: {}</li>\n", markup_text(note));
     html += "</ul>\n";
-    return overview_page(headline.sentence,
-                         html + findings_section(explored, breaches, judgement.outcome) +
-                             scope_section(explored) + tables_section(result));
+    return overview_page(headline.sentence, html + findings_section(explored, breaches) +
+                                                scope_section(explored) + tables_section(result));
 }
 
 }  // namespace redeliver::reports

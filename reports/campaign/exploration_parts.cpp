@@ -8,6 +8,7 @@
 #include "explore/search/variants.h"
 #include "reports/campaign/hits.h"
 #include "reports/text/words.h"
+#include "scenarios/json/nearest.h"
 #include "scenarios/json/units.h"
 
 namespace redeliver::reports {
@@ -26,12 +27,17 @@ using scenarios::Victim;
 /// Nothing where all kinds were tried that mean something to the system.
 std::string kinds_text(const Explored& explored) {
     const std::vector<scenarios::FaultVariant>& kinds = explored.result.scope.kinds;
-    const std::size_t all = scenarios::variants_of(explored.story).size();
-    if (kinds.size() == all) return {};
-    std::vector<std::string_view> names;
-    for (const scenarios::FaultVariant kind : kinds) names.push_back(scenarios::info_of(kind).name);
-    return fmt::format(" of {} of {} ({})", kinds.size(), counted(all, "kind"),
-                       fmt::join(names, ", "));
+    const std::vector<scenarios::FaultVariant> all = scenarios::variants_of(explored.story);
+    std::vector<std::string_view> tried;
+    std::vector<std::string_view> left_out;
+    for (const scenarios::FaultVariant kind : kinds) tried.push_back(scenarios::info_of(kind).name);
+    for (const scenarios::FaultVariant kind : all)
+        if (std::ranges::count(kinds, kind) == 0) left_out.push_back(scenarios::info_of(kind).name);
+    if (left_out.empty()) return {};
+    const bool names_tried = tried.size() <= left_out.size();
+    return fmt::format(" of {} of {} ({}{})", kinds.size(), counted(all.size(), "kind"),
+                       names_tried ? "" : "all but ",
+                       scenarios::json::joined(names_tried ? tried : left_out, ", "));
 }
 
 std::string singles_sentence(const Explored& explored) {
@@ -49,6 +55,19 @@ std::string singles_sentence(const Explored& explored) {
     if (scope.faults == 1)
         text +=
             fmt::format("; {} fired, {} changed what happened", grouped(struck), grouped(changed));
+    return text;
+}
+
+/// The kinds of single fault that broke a promise which should hold.
+std::string breaking_kinds(const Exploration& result) {
+    // Pairs are counted under their second fault, which may do no harm alone.
+    if (result.scope.pairs_tried > 0) return {};
+    std::set<scenarios::FaultVariant> kinds;
+    for (const auto& [tried, tally] : result.tallies)
+        if (tally.broke > 0) kinds.insert(tried.variant);
+    std::string text;
+    for (const scenarios::FaultVariant kind : kinds)
+        text += fmt::format("{}{}", text.empty() ? "" : ", ", scenarios::info_of(kind).name);
     return text;
 }
 
@@ -70,14 +89,14 @@ std::vector<Fact> priorities_facts(const Exploration& result) {
     const bool fits = drawn.one_in() != ~std::uint64_t{0};
     const std::string faults =
         result.scope.faults == 0 ? "no faults" : "each with one random fault";
-    return {{"tried",
-             fmt::format("{} with other orders, {}", counted(result.tried, "attempt"), faults)},
-            {"priorities",
-             fmt::format("depth {}, {}, {}: an attempt finds a given bug of that depth, among the "
-                         "orders within {}, with a probability of at least 1 in {}{}",
-                         drawn.depth, counted(drawn.actors, "actor"), counted(drawn.steps, "step"),
-                         scenarios::json::duration_text(drawn.slack), product,
-                         fits ? " = " + grouped(drawn.one_in()) : "")}};
+    return {
+        {"tried", fmt::format("{} with other orders, {}", counted(result.tried, "trial"), faults)},
+        {"priorities",
+         fmt::format("depth {}, {}, {}: a trial finds a given bug of that depth, among the "
+                     "orders within {}, with a probability of at least 1 in {}{}",
+                     drawn.depth, counted(drawn.actors, "actor"), counted(drawn.steps, "step"),
+                     scenarios::json::duration_text(drawn.slack), product,
+                     fits ? " = " + grouped(drawn.one_in()) : "")}};
 }
 
 std::vector<Fact> orders_facts(const Scope& scope) {
@@ -104,7 +123,7 @@ std::vector<Fact> corpus_facts(const Exploration& result) {
     const scenarios::Corpus& corpus = result.scope.corpus;
     return {
         {"tried",
-         fmt::format("{}: {} generated from seeds, {} mutated", counted(result.tried, "attempt"),
+         fmt::format("{}: {} generated from seeds, {} mutated", counted(result.tried, "trial"),
                      grouped(corpus.seeds), grouped(corpus.mutations))},
         {"corpus",
          fmt::format(
@@ -119,13 +138,15 @@ std::vector<Fact> scope_facts(const Explored& explored) {
     if (scope.priorities.depth > 0) return priorities_facts(result);
     if (scope.orders.slack > Duration::zero()) return orders_facts(scope);
     if (scope.corpus.seeds > 0) return corpus_facts(result);
-    if (scope.end == Scope::End::none) return {{"tried", counted(result.tried, "attempt")}};
+    if (scope.end == Scope::End::none) return {{"tried", counted(result.tried, "trial")}};
     std::vector<Fact> facts = {
         {"steps",
          fmt::format("{} without a fault, of which {} are repeated idle polls that were skipped",
                      counted(scope.operations, "operation"), grouped(scope.folded_polls)),
          true},
-        {"singles", singles_sentence(explored)}};
+        {"faults", singles_sentence(explored)}};
+    if (const std::string kinds = breaking_kinds(result); !kinds.empty())
+        facts.push_back({"broken by", kinds});
     if (scope.overlaps == 0U)
         facts.push_back({"races", "none was tried, because no two messages have the same session"});
     else if (scope.overlaps)
@@ -236,12 +257,12 @@ Fact coverage_fact(const Exploration& result) {
 Fact behaviours_fact(const Exploration& result) {
     std::string text = fmt::format("{}{} distinct", result.behaviour_weight > 1 ? "about " : "",
                                    grouped(result.distinct_behaviours()));
-    const std::string last = counted(result.tried / 10, "attempt");
+    const std::string last = counted(result.tried / 10, "trial");
     const std::uint64_t late = result.new_of_late();
     if (result.scope.end == Scope::End::reached) {
         text += ", and the search is complete";
     } else if (result.tried < 10) {
-        text += ", too few attempts to tell whether more would appear";
+        text += ", too few trials to tell whether more would appear";
     } else if (late == 0) {
         text += fmt::format(", none of them new in the last {}", last);
     } else {
@@ -253,6 +274,26 @@ Fact behaviours_fact(const Exploration& result) {
 
 }  // namespace
 
+std::string outcome_word(const ExplorationJudgement& judgement, const Look& look) {
+    std::string_view label = "as expected";
+    Tone tone = Tone::good;
+    if (judgement.outcome == ExplorationJudgement::Outcome::wrong) label = "FAIL", tone = Tone::bad;
+    if (judgement.outcome == ExplorationJudgement::Outcome::inconclusive)
+        label = "UNPROVEN", tone = Tone::uncertain;
+    return painted(tone, label, look);
+}
+
+std::string held_promises(const Explored& explored) {
+    if (explored.result.scope.is_baseline_broken) return {};
+    std::vector<std::string_view> names;
+    for (const ExploredPromise& promise : explored.result.promises)
+        if (promise.expected == Expected::holds && promise.violated == 0 && promise.held > 0)
+            names.push_back(promise.name);
+    std::ranges::stable_partition(
+        names, [&](std::string_view name) { return !system_of(explored.story).is_implied(name); });
+    return scenarios::json::joined(names, ", ");
+}
+
 Columns promises_table(const Exploration& result) {
     Columns table({{}, {}, {Align::right}, {Align::right}, {Align::right}, {Align::right}, {}});
     table.add({{"promise", Tone::faint},
@@ -261,7 +302,7 @@ Columns promises_table(const Exploration& result) {
                {"held", Tone::faint},
                {"untested", Tone::faint},
                {"excused", Tone::faint},
-               {"first at attempt", Tone::faint}});
+               {"first in trial", Tone::faint}});
     for (const ExploredPromise& promise : result.promises)
         table.add({{std::string(promise.name), tone_of(promise)},
                    {std::string(word_of(promise.expected))},
@@ -275,7 +316,7 @@ Columns promises_table(const Exploration& result) {
 
 std::vector<Fact> facts_of(const Explored& explored) {
     if (explored.result.scope.is_baseline_broken)
-        return {{"singles", "no fault was tried, because the story fails without one"}};
+        return {{"faults", "no fault was tried, because the story fails without one"}};
     std::vector<Fact> facts = scope_facts(explored);
     if (!explored.result.coverage.trials.empty()) facts.push_back(coverage_fact(explored.result));
     facts.push_back(behaviours_fact(explored.result));

@@ -33,22 +33,10 @@ std::string breaches_text(const std::vector<ReplayableBreach>& breaches, const L
         for (const std::string& command : breach.commands) text += "  " + command + "\n";
         text += "  " + breach.explain + "\n";
         if (breach.explanation)
-            text += "\n" + explanation_lines(*breach.explanation, look, 2) + "\n";
+            text +=
+                "\n" + explanation_lines(*breach.explanation, Verbosity::verbose, look, 2) + "\n";
     }
     return text.empty() ? text : text + "\n";
-}
-
-/// The promises that the story expects to hold, and that did. An author's own come first.
-std::string held_text(const Explored& explored, const Look& look) {
-    if (explored.result.scope.is_baseline_broken) return {};
-    std::vector<std::string_view> names;
-    for (const scenarios::ExploredPromise& promise : explored.result.promises)
-        if (promise.expected == scenarios::Expected::holds && promise.violated == 0 &&
-            promise.held > 0)
-            names.push_back(promise.name);
-    std::ranges::stable_partition(
-        names, [&](std::string_view name) { return !system_of(explored.story).is_implied(name); });
-    return names.empty() ? "" : fact_text({"held", scenarios::json::joined(names, ", ")}, look);
 }
 
 /// Says that the author's promises held, if only those broke that the system has added.
@@ -90,16 +78,6 @@ std::string unreached_advice(const Explored& explored, const Look& look) {
            "\n";
 }
 
-/// It is both the first and the last line, where scripts and a full terminal look for it.
-std::string outcome_word(const ExplorationJudgement& judgement, const Look& look) {
-    std::string_view label = "as expected";
-    Tone tone = Tone::good;
-    if (judgement.outcome == ExplorationJudgement::Outcome::wrong) label = "FAIL", tone = Tone::bad;
-    if (judgement.outcome == ExplorationJudgement::Outcome::inconclusive)
-        label = "UNPROVEN", tone = Tone::uncertain;
-    return painted(tone, label, look);
-}
-
 std::string verdict_text(const Explored& explored, const Look& look) {
     const ExplorationJudgement& judgement = explored.judgement;
     std::string text = outcome_word(judgement, look) + (judgement.sentences.empty() ? "\n" : ":\n");
@@ -119,7 +97,7 @@ std::string notes_text(const Explored& explored, const Look& look) {
 
 std::string totals_text(const Explored& explored) {
     const scenarios::Exploration& result = explored.result;
-    return fmt::format("{} ({}) in {:.1f} s, fingerprint {}", counted(result.tried, "attempt"),
+    return fmt::format("{} ({}) in {:.1f} s, fingerprint {}", counted(result.tried, "trial"),
                        explored.strategy, result.seconds, fingerprint_text(result.fingerprint));
 }
 
@@ -154,7 +132,8 @@ std::string exploration_summary(const Explored& explored,
                     command_text("its page", scenarios::printable(*breach.explanation->page), look);
         }
     }
-    text += held_text(explored, narrower);
+    if (const std::string held = held_promises(explored); !held.empty())
+        text += fact_text({"held", held}, narrower);
     if (!unchecked.empty())
         text += fact_text({"also broke", scenarios::json::joined(unchecked, ", ") +
                                              ", which the story does not require"},

@@ -109,8 +109,14 @@ void add_explanation(const ExplainedCase& explained, Finding& to) {
     to.objections.front().why =
         sentences(trial_of(explained), explained.broken(), explained.explanation);
     to.shrunk = smallness(explained);
-    for (const scenarios::Variation& each : explained.explanation.passing)
-        to.remedies.push_back(fix_summary(each));
+    for (const scenarios::Variation& each : explained.explanation.passing) {
+        std::string& remedy = to.remedies.emplace_back(fix_summary(each));
+        if (!each.check) continue;
+        for (const std::string& sentence : each.check->remains)
+            remedy += "; what remains: " + sentence;
+    }
+    if (const auto& fixes = explained.explanation.passing; !fixes.empty() && fixes.front().check)
+        to.commands.push_back({"check the fix", fixes.front().check->command});
     to.explanation = explanation_document(explained);
 }
 

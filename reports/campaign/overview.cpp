@@ -18,15 +18,6 @@ namespace {
 
 using Outcome = Judgement::Outcome;
 
-/// `FAIL`, `UNPROVEN` or `as expected`.
-std::string badge_html(std::optional<Outcome> outcome) {
-    if (!outcome) return "<span class=\"badge\">not checked</span>";
-    std::string_view word = "as expected";
-    if (*outcome == Outcome::wrong) word = "FAIL";
-    if (*outcome == Outcome::inconclusive) word = "UNPROVEN";
-    return fmt::format("<span class=\"badge {}\">{}</span>", outcome_class(*outcome), word);
-}
-
 std::string seed_html(const Finding& finding) {
     return finding.seed ? fmt::format(" <span class=\"soft\">seed {}</span>", *finding.seed) : "";
 }
@@ -111,6 +102,14 @@ std::string overview_page(std::string_view title, std::string_view html) {
          fmt::format("<script>\n{}</script>", page_file(own, "overview.js")));
     fill(page, "<!-- body -->", html);
     return page;
+}
+
+std::string badge_html(std::optional<Outcome> outcome) {
+    if (!outcome) return "<span class=\"badge\">not checked</span>";
+    std::string_view word = "as expected";
+    if (*outcome == Outcome::wrong) word = "FAIL";
+    if (*outcome == Outcome::inconclusive) word = "UNPROVEN";
+    return fmt::format("<span class=\"badge {}\">{}</span>", outcome_class(*outcome), word);
 }
 
 std::string_view outcome_class(Outcome outcome) {

@@ -33,6 +33,9 @@ struct Headline {
 };
 std::string headline_html(const Headline& headline, const std::vector<Part>& parts);
 
+/// `FAIL`, `UNPROVEN` or `as expected`; without an outcome, `not checked`.
+std::string badge_html(std::optional<Judgement::Outcome> outcome);
+
 /// As classes of elements have it.
 std::string_view outcome_class(Judgement::Outcome outcome);
 

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "explore/trial/knobs.h"
 #include "reports/campaign/finding_json.h"
 #include "reports/campaign/suite.h"
 #include "reports/campaign/surprise_block.h"
@@ -80,6 +81,9 @@ Json story_json(const StoryReport& report) {
                   {"surprises", surprises},
                   {"findings", json_list(report.findings, finding_json)}};
     if (result.behaviours_are_estimated) story.add("behaviours_are_estimated", true);
+    story.add("safeguards_off", scenarios::safeguards_off(report.story));
+    if (result.outcomes.poison_executions > 0)
+        story.add("poison_executions", result.outcomes.poison_executions);
     return story;
 }
 

@@ -80,80 +80,6 @@ StoryCells cells_of(const Scenario& story, const StoryResult& result) {
             .outcome = result.as_expected() ? expected_text(result) : surprises_text(result)};
 }
 
-std::vector<std::string> notes_of(const StoryResult& result,
-                                  const std::optional<scenarios::Guards>& guards, Charset charset) {
-    std::vector<std::string> notes;
-    notes.reserve(result.checks.size());
-    for (const scenarios::CheckLine& check : result.checks)
-        notes.push_back(fmt::format("check {}  {}  {}", notes.size() + 1, check.text,
-                                    tick(check.passes, charset)));
-    if (guards) {
-        std::string taken_away;
-        for (const std::string& setting : guards->taken_away) taken_away += " --set " + setting;
-        notes.push_back(
-            fmt::format("{} holds by defaults that the story does not write: it breaks with{}",
-                        guards->promise, taken_away));
-    }
-    std::vector<std::string> broken;
-    for (const PromiseResult& promise : result.promises)
-        if (promise.expected == Expected::nothing && promise.violated > 0 && !promise.is_cost)
-            broken.push_back(fmt::format("{} {}/{}", promise.name, promise.violated, result.seeds));
-    if (!broken.empty())
-        notes.push_back(fmt::format("not judged, but broke: {}", fmt::join(broken, ", ")));
-    const properties::Outcomes& outcomes = result.outcomes;
-    if (outcomes.waits.unanswered() > outcomes.lost)
-        notes.push_back(fmt::format(
-            "{} of {} could have been answered and were not: set aside, or never accepted",
-            grouped(outcomes.waits.unanswered() - outcomes.lost),
-            counted(outcomes.waits.messages(), "message")));
-    std::vector<std::string> excused;
-    for (const PromiseResult& promise : result.promises)
-        if (promise.expected == Expected::holds && promise.excused > 0)
-            excused.push_back(fmt::format("{} {}", promise.name, grouped(promise.excused)));
-    if (!excused.empty())
-        notes.push_back(fmt::format("excused, because a server lost the message: {}",
-                                    fmt::join(excused, ", ")));
-    if (result.faults > 0)
-        notes.push_back(fmt::format("{} of {} struck", grouped(result.faults_struck),
-                                    counted(result.faults, "fault")));
-    else if (result.seeds > 0)
-        notes.emplace_back("no fault was tried: add \"faults\" to the story, or use explore");
-    if (result.faults_cut_short > 0)
-        notes.push_back(fmt::format(
-            "faults.until cut {} short; with faults.start_until, each lasts as long as it says",
-            counted(result.faults_cut_short, "fault")));
-    return notes;
-}
-
-std::vector<std::string_view> broken_on_purpose(const StoryResult& result) {
-    std::vector<std::string_view> names;
-    for (const PromiseResult& promise : result.promises)
-        if (promise.expected == Expected::breaks && promise.violated > 0)
-            names.push_back(promise.name);
-    return names;
-}
-
-std::vector<std::string> promise_notes(const StoryResult& result) {
-    std::vector<std::string_view> held;
-    std::vector<std::string_view> untested;
-    // A story can be as expected only because it does not list the promise that it breaks.
-    bool is_safe =
-        result.as_expected() && result.outcomes.lost == 0 && result.outcomes.answered_twice == 0;
-    for (const PromiseResult& promise : result.promises) {
-        if (promise.violated > 0 && !promise.is_cost) is_safe = false;
-        if (promise.violated == 0 && promise.expected == Expected::holds)
-            (promise.held > 0 ? held : untested).push_back(promise.name);
-    }
-    std::vector<std::string> notes;
-    const auto add = [&](std::string_view label, const std::vector<std::string_view>& names) {
-        if (!names.empty()) notes.push_back(fmt::format("{}: {}", label, fmt::join(names, ", ")));
-    };
-    add("broken on purpose", broken_on_purpose(result));
-    add(is_safe ? "safe in these trials; held" : "held", held);
-    add("not tested", untested);
-    return notes;
-}
-
 StoryLines::StoryLines(const std::vector<Scenario>& stories, std::uint64_t seeds, const Look& look)
     : look_(look) {
     for (const Scenario& story : stories)
@@ -224,6 +150,23 @@ std::string totals_outcome(const RunTotals& totals, const Look& look) {
                        painted(Tone::uncertain, fmt::format("{} UNPROVEN", totals.unproven), look);
     }
     return outcome;
+}
+
+std::string totals_sentence(const RunTotals& totals) {
+    if (totals.as_expected())
+        return totals.stories == 1
+                   ? "The story gave its expected result"
+                   : fmt::format("All {} stories gave their expected results", totals.stories);
+    const std::string all = fmt::format(" of {}", counted(totals.stories, "story", "stories"));
+    if (totals.wrong == 0)
+        return fmt::format("Nothing failed, but {}{} could not be fully tested", totals.unproven,
+                           all);
+    std::string text =
+        fmt::format("{}{} did not give {}", totals.wrong, all,
+                    totals.wrong == 1 ? "its expected result" : "their expected results");
+    if (totals.unproven > 0)
+        text += fmt::format(", and {} could not be fully tested", totals.unproven);
+    return text;
 }
 
 std::string summary_line(const RunTotals& totals, const Look& look) {

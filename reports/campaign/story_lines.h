@@ -1,11 +1,9 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
-#include "explore/explain/guards.h"
 #include "explore/search/campaign.h"
 #include "reports/text/look.h"
 #include "scenarios/story/scenario.h"
@@ -26,18 +24,6 @@ struct StoryCells {
     std::string outcome;  ///< What held and what broke as expected, or what is not as expected.
 };
 StoryCells cells_of(const scenarios::Scenario& story, const scenarios::StoryResult& result);
-
-/// What is to be known of a story beside its line: values that it does not write and lives on, what
-/// broke though nobody judges it, and faults that found nothing to strike. One sentence each.
-std::vector<std::string> notes_of(const scenarios::StoryResult& result,
-                                  const std::optional<scenarios::Guards>& guards,
-                                  Charset charset = Charset::utf8);
-
-/// The promises that the story expects to break, and that did.
-std::vector<std::string_view> broken_on_purpose(const scenarios::StoryResult& result);
-
-/// The story's promises by name: those that broke on purpose, that held, and that were not tested.
-std::vector<std::string> promise_notes(const scenarios::StoryResult& result);
 
 /// One line per story as `run` finishes it. The columns are fixed by what is going to run, so that
 /// each line can be printed as soon as its story is done and all align.
@@ -76,6 +62,9 @@ struct RunTotals {
 
 /// `all as expected`, or `1 FAIL, 2 UNPROVEN`.
 std::string totals_outcome(const RunTotals& totals, const Look& look);
+
+/// `All 43 stories gave their expected results`, or how many did not.
+std::string totals_sentence(const RunTotals& totals);
 
 /// `43 stories, 8,600 trials, all as expected in 12.3 s, fingerprint 0123456789abcdef`.
 std::string summary_line(const RunTotals& totals, const Look& look);

@@ -6,6 +6,7 @@
 
 #include "reports/campaign/bug_bench.h"
 #include "reports/campaign/overview.h"
+#include "reports/campaign/story_notes.h"
 #include "reports/campaign/suite.h"
 #include "reports/campaign/suite_paths.h"
 #include "reports/text/markup.h"
@@ -37,30 +38,13 @@ std::vector<const StoryReport*> by_weight(const Suite& suite) {
 
 // ------------------------------------------------------------------ the verdict
 
-std::string sentence_of(const RunTotals& totals) {
-    if (totals.as_expected())
-        return totals.stories == 1
-                   ? "The story gave its expected result"
-                   : fmt::format("All {} stories gave their expected results", totals.stories);
-    const std::string all = fmt::format(" of {}", counted(totals.stories, "story", "stories"));
-    if (totals.wrong == 0)
-        return fmt::format("Nothing failed, but {}{} could not be fully tested", totals.unproven,
-                           all);
-    std::string text =
-        fmt::format("{}{} did not give {}", totals.wrong, all,
-                    totals.wrong == 1 ? "its expected result" : "their expected results");
-    if (totals.unproven > 0)
-        text += fmt::format(", and {} could not be fully tested", totals.unproven);
-    return text;
-}
-
 Headline headline_of(const Suite& suite, const std::vector<const StoryReport*>& stories) {
     const RunTotals& totals = suite.totals;
     Headline headline{
         .outcome = totals.as_expected() ? Outcome::as_expected
                    : totals.wrong > 0   ? Outcome::wrong
                                         : Outcome::inconclusive,
-        .sentence = sentence_of(totals),
+        .sentence = totals_sentence(totals),
         .about =
             "A story injects faults into a system of gateways, a stream, workers and a database, "
             "with many seeds. It states which promises must hold and which must break.",
@@ -158,7 +142,7 @@ std::string story_html(const StoryReport& report) {
         html += fmt::format("<p><a href=\"#found-{}\">What was found, and why</a></p>\n", name);
     html += fmt::format("<p>{}</p>\n",
                         markup_text("In all seeds: " + outcomes_text(result.outcomes) + "."));
-    for (const std::string& note : notes_of(result, report.guards))
+    for (const std::string& note : notes_of(report.story, result, report.guards))
         html += fmt::format("<p>{}</p>\n", markup_text(note + "."));
     html += promises_html(result) + paths_html(report);
     return html + "<p class=\"commands\">" + command_html(report.command) +

@@ -29,6 +29,7 @@ using scenarios::Surprise;
 using scenarios::SurpriseReport;
 
 constexpr std::size_t story_indent = 6;
+constexpr std::size_t label_column = 12;
 
 const PromiseResult* find_promise(const StoryResult& result, std::string_view name) {
     const auto found = std::ranges::find(result.promises, name, &PromiseResult::name);
@@ -181,11 +182,12 @@ std::string why_sentences(const DescribedTrial& described, std::string_view prom
 }
 
 std::string labelled_line(std::string_view label, const std::string& text) {
-    return fmt::format("{:{}}{:12}{}\n", "", story_indent, label, scenarios::printable(text));
+    return fmt::format("{:{}}{:{}}{}\n", "", story_indent, label, label_column,
+                       scenarios::printable(text));
 }
 
 /// The best change that was found, or else a fault without which the promise holds.
-std::string nearest_pass(const DescribedTrial& described) {
+std::string nearest_pass(const DescribedTrial& described, const Look& look) {
     if (described.explanation.hints == scenarios::Hints::hidden) return {};
     if (const auto all = described.explanation.suggestions(); !all.empty()) {
         const scenarios::Variation& nearest = all.front();
@@ -196,7 +198,8 @@ std::string nearest_pass(const DescribedTrial& described) {
         if (nearest.price.seeds < scenarios::Price::most_seeds)
             text += fmt::format(", checked on {} only", counted(nearest.price.seeds, "seed"));
         return labelled_line(fix_label(nearest), text) +
-               (is_value ? "" : labelled_line("", set_options(nearest)));
+               edits_text(nearest, story_indent + label_column, look) +
+               check_text(nearest, story_indent, look);
     }
     const auto& faults = described.explanation.faults;
     for (std::size_t fault = 0; fault < faults.size(); ++fault)
@@ -209,7 +212,7 @@ std::string nearest_pass(const DescribedTrial& described) {
 
 std::string replay_lines(const SurpriseReport& surprise, const std::optional<Replays>& replays,
                          const ExplainedCase* explained,
-                         const std::optional<DescribedTrial>& described) {
+                         const std::optional<DescribedTrial>& described, const Look& look) {
     std::string text;
     if (explained != nullptr && explained->page) text += labelled_line("open", *explained->page);
     if (explained != nullptr && explained->file) {
@@ -219,7 +222,7 @@ std::string replay_lines(const SurpriseReport& surprise, const std::optional<Rep
     }
     if (replays) text += labelled_line(surprise.seed ? "same seed" : "one seed", replays->by_seed);
     if (replays && replays->as_page) text += labelled_line("as a page", *replays->as_page);
-    if (described) text += nearest_pass(*described);
+    if (described) text += nearest_pass(*described, look);
     if (replays && replays->explanation) text += labelled_line("explain", *replays->explanation);
     return text;
 }
@@ -264,9 +267,9 @@ std::string surprise_block(std::span<const SurpriseReport> surprises, const Stor
         text += paragraph(margin, margin, story_indent,
                           "whole trial: " + outcomes_text(trial->result.outcomes), look);
     text += described ? why_sentences(*described, first.name, look) : why_lines(first, trial, look);
-    text += replay_lines(first, replays, explained, described);
+    text += replay_lines(first, replays, explained, described, look);
     for (const SurpriseReport& also : surprises.subspan(1))
-        text += paragraph(margin + "also", margin + "also", story_indent + 12,
+        text += paragraph(margin + "also", margin + "also", story_indent + label_column,
                           sentence(also, result, nullptr), look);
     return text;
 }

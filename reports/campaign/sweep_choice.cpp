@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "reports/campaign/sweep.h"
 #include "reports/text/words.h"
@@ -78,34 +79,39 @@ std::string checks_of(const Candidate& candidate) {
     if (candidate.neighbours > 0)
         text +=
             fmt::format(", with {} 10 % lower or higher", counted(candidate.neighbours, "value"));
-    if (candidate.singles.tried > 0)
+    if (candidate.singles.tried > 0 && candidate.singles.passes())
         text += fmt::format(", and under each of {} on a few messages",
                             counted(candidate.singles.tried, "single fault"));
     return text;
 }
 
-/// More kinds than these say that it is no matter of kinds.
+/// More kinds than these are only counted.
 constexpr std::size_t few_kinds = 4;
 
 std::string kinds_text(const std::vector<scenarios::FaultVariant>& kinds) {
-    if (kinds.size() > few_kinds) return fmt::format("{} kinds of fault", kinds.size());
     std::string text;
-    for (const scenarios::FaultVariant each : kinds)
+    for (const scenarios::FaultVariant each : kinds | std::views::take(few_kinds))
         text += fmt::format("{}{}", text.empty() ? "" : ", ", scenarios::info_of(each).name);
+    if (kinds.size() > few_kinds) text += " and " + counted(kinds.size() - few_kinds, "more kind");
     return text;
+}
+
+constexpr std::string_view kSingleFaultAdvice =
+    "change the design, or use --without to exclude faults that your system need not survive";
+
+std::string violations_text(const scenarios::SingleFaults& singles) {
+    return fmt::format("{}{} of {} violate {}",
+                       singles.broken_promise ? *singles.broken_promise + " breaks; " : "",
+                       grouped(singles.broke), counted(singles.tried, "single fault"),
+                       singles.broken_promise ? "a promise or a condition" : "a condition");
 }
 
 std::string single_faults_text(const scenarios::SingleFaults& singles) {
     if (singles.broke == 0)
         return singles.broken_promise.value() +
                " breaks without a fault, when two messages overlap";
-    return fmt::format(
-        "{}{} of {} violate {} ({}); change the design, or use --without to exclude faults that "
-        "your system need not survive",
-        singles.broken_promise ? *singles.broken_promise + " breaks; " : "", grouped(singles.broke),
-        counted(singles.tried, "single fault"),
-        singles.broken_promise ? "a promise or a condition" : "a condition",
-        kinds_text(singles.by));
+    return fmt::format("{} ({}); {}", violations_text(singles), kinds_text(singles.by),
+                       kSingleFaultAdvice);
 }
 
 std::string reason_of(const Swept& swept, const Candidate& candidate) {
@@ -162,6 +168,17 @@ std::vector<ChoiceLine> choice_lines(const Swept& swept) {
                          "promises were not checked under single faults in which a server loses "
                          "data; 'explore' checks those too"});
     if (!choice.nearest) return lines;
+    if (const Candidate& best = *choice.nearest; choice.is_nearest_best) {
+        lines.push_back({"take", fmt::format("{}: {}; {}", joined_settings(swept, best.combination),
+                                             costs_of(best.measurement), checks_of(best))});
+        lines.push_back(
+            {"but", fmt::format("it does not survive {}, and no value that was checked survives "
+                                "every fault: {}; {}",
+                                kinds_text(best.singles.by), violations_text(best.singles),
+                                kSingleFaultAdvice)});
+        add_command(lines, swept, best);
+        return lines;
+    }
     lines.push_back({"none", fmt::format("The nearest is {}: {}",
                                          joined_settings(swept, choice.nearest->combination),
                                          reason_of(swept, *choice.nearest))});

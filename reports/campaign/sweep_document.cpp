@@ -68,10 +68,15 @@ Json not_tried_json(const Swept& swept) {
 
 Json choice_json(const Swept& swept) {
     if (!swept.choice) return Json();
+    const auto kind_name = [](scenarios::FaultVariant kind) {
+        return Json(scenarios::info_of(kind).name);
+    };
     const auto candidate = [&](const Candidate& each) {
-        return Json{
-            {"values", values_json(swept.grid, each.combination)},
-            {"single_faults", {{"tried", each.singles.tried}, {"broke", each.singles.broke}}}};
+        return Json{{"values", values_json(swept.grid, each.combination)},
+                    {"single_faults",
+                     {{"tried", each.singles.tried},
+                      {"broke", each.singles.broke},
+                      {"kinds", json_list(each.singles.by, kind_name)}}}};
     };
     Json lines = Json::list();
     for (const ChoiceLine& line : choice_lines(swept)) lines.add(line.text);
@@ -80,6 +85,7 @@ Json choice_json(const Swept& swept) {
             {"met_in_table", swept.choice->promising},
             {"fit", json_list(swept.choice->fit, candidate)},
             {"nearest", swept.choice->nearest ? candidate(*swept.choice->nearest) : Json()},
+            {"nearest_is_recommended", swept.choice->is_nearest_best},
             {"says", lines}};
 }
 

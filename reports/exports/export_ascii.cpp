@@ -131,7 +131,7 @@ private:
         text += paragraph(
             "---> request  ...> answer  x lost  ? unknown  | up  H at work  : paused  blank down; "
             "! crash  ^ restart  = pause  % claim  * promise broken  o stored  . absorbed  d dead "
-            "letter  < forgotten  + heal  # network or clock  @ any other step");
+            "letter  < forgotten  + faults end  # network or clock  @ any other step");
         return text;
     }
 

@@ -223,7 +223,7 @@ function show_help() {
             el("dt", {}, "▨"),
             el("dd", {}, "a node is down; across all lanes, no more faults are injected"),
             el("dt", {}, "◆"),
-            el("dd", {}, "point of no return: the promise broke in every future that was tried after it"),
+            el("dd", {}, "point of no return: the promise broke in every continuation that was tried after it"),
         ),
     );
 }

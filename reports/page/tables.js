@@ -240,7 +240,7 @@ function strip_cells(trial, promise) {
                 "doomed",
                 turn,
                 promise.step,
-                `${promise.name}: not broken yet, but it broke in every future that was tried`,
+                `${promise.name}: not broken yet, but it broke in every continuation that was tried`,
             );
         stretch("violated", promise.step, trial.last, `${promise.subject ?? ""} ${promise.evidence ?? ""}`);
         if (chance?.after)

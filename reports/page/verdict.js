@@ -391,7 +391,7 @@ function show_prevented(trial) {
                     el("b", {}, "Last chance "),
                     "after ",
                     step_link(chance.after),
-                    `: ${chance.keeping ?? 0} of ${counted(chance.futures ?? 0, "other future")} from that step keep the promise, and none from a later step.`,
+                    `: ${chance.keeping ?? 0} of ${counted(chance.futures ?? 0, "other continuation")} from that step keep the promise, and none from a later step.`,
                 ],
                 "",
                 chance.command,
@@ -404,7 +404,7 @@ function show_prevented(trial) {
 /** How far back a last chance was looked for in vain. Traces of older builds do not tell. */
 function no_chance({futures, back_to, is_halved}) {
     if (!futures) return "A last chance was not looked for, because the report ran out of trials.";
-    const breaks = `it breaks in each of ${counted(futures, "future")}`;
+    const breaks = `it breaks in each of ${counted(futures, "continuation")}`;
     if (!back_to) return `No last chance was found: ${breaks} that were tried.`;
     const steps = is_halved ? "each step that was tried" : "every step";
     if (back_to === 1) return `No last chance: ${breaks} after ${steps}, from the first on.`;

@@ -43,7 +43,10 @@ public:
           detail_(detail),
           look_(look) {
         for (const auto& [name, verdict] : verdicts)
-            for (const sim::StepNumber step : why(recording, verdict)) telling_.insert(step);
+            for (const sim::StepNumber step : why(recording, verdict))
+                if (detail != Detail::biography ||
+                    info_of(recording, *find_step(recording, step)).decision == nullptr)
+                    telling_.insert(step);
     }
 
     std::string render() {
@@ -51,7 +54,7 @@ public:
         for (const sim::Step& step : recording_.steps) {
             polls_.observe(recording_, step);
             if (!shows(step)) continue;
-            if (detail_ == Detail::biography) add_wait(step);
+            if (detail_ != Detail::every_step) add_wait(step);
             add(step);
         }
         return columns_.render(look_);

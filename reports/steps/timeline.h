@@ -12,6 +12,7 @@ namespace redeliver::reports {
 /// What a timeline shows of a trial.
 enum class Detail : std::uint8_t {
     biography,  ///< what happened to runs, and the faults; idle polls are counted
+    decisions,  ///< also the settings that led to a violation
     every_step  ///< requests, answers and polls as well, to the microsecond
 };
 

@@ -95,7 +95,7 @@ std::string note_text(const Trace& trace, const SequenceRow& row) {
     const TraceStep& step = *row.step;
     const auto fault = std::ranges::find(trace.faults, step.fault, &TraceFault::number);
     if (step.kind == "FaultFired" && fault != trace.faults.end())
-        return fmt::format("fault {} strikes, {}", step.fault, fault->text);
+        return fmt::format("fault {} fires, {}", step.fault, fault->text);
     std::string text = step.what;
     for (const std::string* const part : {&step.about, &step.how})
         if (!part->empty()) text += (text.empty() ? "" : " ") + *part;

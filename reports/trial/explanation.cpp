@@ -107,9 +107,8 @@ std::string minimality_text(const ExplainedCase& explained) {
     if (shrunk.minimality == Minimality::budget_ended)
         return fmt::format("the budget ran out after {}; there may be a smaller case", trials);
     return fmt::format(
-        "after {}, no single move ({} tried) makes it smaller and keeps it broken "
-        "(1-minimal){}",
-        trials, grouped(shrunk.last_pass), choices_text(explained));
+        "after {}, no single change ({} tried) makes it smaller and keeps it broken{}", trials,
+        grouped(shrunk.last_pass), choices_text(explained));
 }
 
 // ------------------------------------------------------------------ faults
@@ -161,11 +160,6 @@ std::string value_text(const Variation& variation) {
 std::string fix_lines(const ExplainedCase& explained, const Variation& fix, const Look& look) {
     const std::string label(fix_label(fix));
     const Tone tone = fix.is_fix() ? Tone::good : Tone::uncertain;
-    // What is to be pasted must not be wrapped.
-    const auto whole = [&](Tone colour, const std::string& line) {
-        return std::string(label_width, ' ') + painted(colour, scenarios::printable(line), look) +
-               "\n";
-    };
     const std::string options = set_options(fix);
     std::string text;
     if (!fix.says.empty())
@@ -175,17 +169,13 @@ std::string fix_lines(const ExplainedCase& explained, const Variation& fix, cons
                "\n" + labelled("", Tone::plain, value_text(fix), look);
     else
         text = labelled(label, tone, options + " " + value_text(fix), look);
-    for (const Variation::Edit& edit : fix.edits) {
-        if (edit.before) text += whole(Tone::bad, "- " + edit.path + ": " + *edit.before);
-        text += whole(Tone::good, "+ " + edit.path + ": " + edit.after);
-    }
-    text += labelled("", Tone::plain,
-                     fmt::format("{}; the whole story with {}: {}", proof_text(fix.proof),
-                                 counted(fix.price.seeds, "new seed"), price_text(fix.price)),
-                     look);
-    if (!fix.says.empty() && !explained.run_command.empty())
-        return text + whole(Tone::plain, explained.run_command + " " + options);
-    return text + command_line(explained, with_option(fix));
+    text += edits_text(fix, label_width, look);
+    const std::string proof =
+        fmt::format("{}; the whole story with {}: {}", proof_text(fix.proof),
+                    counted(fix.price.seeds, "new seed"), price_text(fix.price));
+    text += labelled("", Tone::plain, with_arrows(proof, look.charset), look);
+    if (fix.says.empty() || !fix.check) text += command_line(explained, with_option(fix));
+    return text + check_text(fix, 0, look);
 }
 
 std::string changes_tried(const Explanation& explanation, const Look& look) {
@@ -212,7 +202,7 @@ std::string variation_lines(const ExplainedCase& explained, const Look& look) {
     std::string text;
     for (const Variation& each : explanation.suggestions())
         text += fix_lines(explained, each, look);
-    return with_arrows(text, look.charset) + changes_tried(explanation, look);
+    return text + changes_tried(explanation, look);
 }
 
 // ------------------------------------------------------------------ the last chance
@@ -223,19 +213,20 @@ std::string chance_text(const ExplainedCase& explained) {
     const sim::Step& step = *find_step(recording, chance.after);
     const bool is_halved = chance.search == scenarios::LastChance::Search::halving;
     return fmt::format(
-        "step {}, {}: {} From there on, without further faults, {} of {} futures {} the promise; "
+        "step {}, {}: {} From there on, without further faults, {} of {} continuations {} the "
+        "promise; "
         "after it, none does{}",
         step.number, moment(step.at), sentence_of(recording, step), chance.keeping, chance.futures,
         chance.keeping == 1 ? "keeps" : "keep", is_halved ? " (found by bisection)" : "");
 }
 
 std::string no_chance_text(const scenarios::LastChance& chance) {
-    if (chance.back_to == 0) return "the budget ran out before any future was tried";
-    const std::string futures = fmt::format("in each of {} futures", chance.futures);
+    if (chance.back_to == 0) return "the budget ran out before any continuation was tried";
+    const std::string in_all = fmt::format("in each of {} continuations", chance.futures);
     if (chance.back_to == 1)
-        return fmt::format("none: it breaks {} after every step, from the first on", futures);
+        return fmt::format("none: it breaks {} after every step, from the first on", in_all);
     return fmt::format(
-        "none found: it breaks {} after every step back to {}, where the budget ran out", futures,
+        "none found: it breaks {} after every step back to {}, where the budget ran out", in_all,
         chance.back_to);
 }
 
@@ -272,7 +263,7 @@ std::string need_lines(const ExplainedCase& explained, const Look& look) {
     return text;
 }
 
-std::string lines_at_margin(const ExplainedCase& explained, const Look& look) {
+std::string lines_at_margin(const ExplainedCase& explained, Verbosity verbosity, const Look& look) {
     std::string text = labelled("shrunk", Tone::plain,
                                 sizes(explained, look) + "; " + minimality_text(explained), look);
     text += command_line(explained, "") + "\n";
@@ -281,7 +272,8 @@ std::string lines_at_margin(const ExplainedCase& explained, const Look& look) {
                        "", label_width, look);
     text += "\n";
     text += need_lines(explained, look);
-    text += variation_lines(explained, look) + chance_lines(explained, look);
+    text += variation_lines(explained, look);
+    if (verbosity == Verbosity::verbose) text += chance_lines(explained, look);
     if (explained.page) text += "\nopen        " + scenarios::printable(*explained.page) + "\n";
     return text;
 }
@@ -326,11 +318,11 @@ std::string replay_chance(const ExplainedCase& explained) {
     return replay_command(explained) + chance_options(explained.explanation.last_chance);
 }
 
-std::string explanation_lines(const ExplainedCase& explained, const Look& look,
+std::string explanation_lines(const ExplainedCase& explained, Verbosity verbosity, const Look& look,
                               std::size_t margin) {
     Look narrower = look;
     narrower.width = std::min(look.width, readable_width) - std::min(look.width, margin);
-    const std::string lines = lines_at_margin(explained, narrower);
+    const std::string lines = lines_at_margin(explained, verbosity, narrower);
     std::string text;
     for (std::size_t begin = 0, end = 0; begin < lines.size(); begin = end + 1) {
         end = std::min(lines.find('\n', begin), lines.size());
@@ -348,19 +340,19 @@ std::string reason_and_fix(const ExplainedCase& explained, const Look& look) {
     text += "\n";
     if (explanation.passing.empty()) text += changes_tried(explanation, look);
     for (const Variation& each : explanation.suggestions())
-        if (each.harm.empty())
-            return text + with_arrows(fix_lines(explained, each, look), look.charset);
+        if (each.harm.empty()) return text + fix_lines(explained, each, look);
     // A harmful change gets no command to paste.
     if (!explanation.partial.empty())
         text += labelled("helps", Tone::uncertain, fix_summary(explanation.partial.front()), look);
     return text;
 }
 
-std::string explanation_text(const ExplainedCase& explained, const Look& look) {
+std::string explanation_text(const ExplainedCase& explained, Verbosity verbosity,
+                             const Look& look) {
     const scenarios::Shrunk& shrunk = explained.shrunk;
     return painted(Tone::strong, scenarios::printable(shrunk.best.scenario.name), look) +
            fmt::format(", seed {}: {} breaks\n", shrunk.best.seed, shrunk.breakage.promise) +
-           explanation_lines(explained, look, 0) + how_to_keep(explained, look);
+           explanation_lines(explained, verbosity, look, 0) + how_to_keep(explained, look);
 }
 
 }  // namespace redeliver::reports

@@ -28,17 +28,18 @@ std::string replay_chance(const ExplainedCase& explained);
 /// message`; empty when it has as many.
 std::string shrunk_from(const ExplainedCase& explained, const Look& look);
 
-/// How small the case became, by how many trials, and whether it is 1-minimal.
+/// How small the case became, by how many trials, and whether shrinking has finished.
 std::string smallness(const ExplainedCase& explained);
 
 /// What `explain` prints: how small the case is, the sentences, each fault needed or not, the
-/// nearest variations that pass, the last step that left a chance, and under each line the command
+/// nearest variations that pass, if verbose the last chance, and under each line the command
 /// that shows it; where there is no file, how to get one instead.
-std::string explanation_text(const ExplainedCase& explained, const Look& look);
+std::string explanation_text(const ExplainedCase& explained, Verbosity verbosity, const Look& look);
 
 /// The same without its heading, moved to the right by `margin` columns; without the commands where
 /// there is no file.
-std::string explanation_lines(const ExplainedCase& explained, const Look& look, std::size_t margin);
+std::string explanation_lines(const ExplainedCase& explained, Verbosity verbosity, const Look& look,
+                              std::size_t margin);
 
 /// Only the sentences, the faults that are needed, and the best suggestion.
 std::string reason_and_fix(const ExplainedCase& explained, const Look& look);

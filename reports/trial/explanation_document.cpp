@@ -124,6 +124,11 @@ Json variation_json(const ExplainedCase& explained, const Variation& variation) 
                   {"longest_outage_us",
                    proof.longest_outage ? Json(proof.longest_outage->count()) : Json()}});
     add_command(json, explained, [&] { return replay_with(explained, variation); });
+    if (const auto& check = variation.check)
+        json.add("check", Json{{"command", check->command},
+                               {"file", check->file},
+                               {"remains", check->remains},
+                               {"stopped_after", check->stopped_after}});
     return json;
 }
 

@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 
 #include "reports/steps/faults.h"
+#include "reports/text/paragraph.h"
 #include "reports/text/words.h"
+#include "reports/trial/edit_lines.h"
+#include "scenarios/json/printable.h"
 
 namespace redeliver::reports {
 
@@ -25,10 +28,9 @@ std::string_view fix_label(const scenarios::Variation& change) {
 }
 
 std::string set_options(const scenarios::Variation& change) {
-    if (change.edits.empty()) return "--set " + shell_word(change.setting);
     std::string text;
-    for (const auto& edit : change.edits)
-        text += (text.empty() ? "--set " : " --set ") + shell_word(edit.path + "=" + edit.after);
+    for (const std::string& setting : change.settings())
+        text += (text.empty() ? "--set " : " --set ") + shell_word(setting);
     return text;
 }
 
@@ -63,6 +65,39 @@ std::string proof_text(const scenarios::Proof& proof) {
     if (proof.beyond_deadline > 0)
         text += fmt::format(", of which {} are late because the fault itself outlasts the deadline",
                             grouped(proof.beyond_deadline));
+    return text;
+}
+
+std::string edits_text(const scenarios::Variation& change, std::size_t indent, const Look& look) {
+    std::string text;
+    for (const scenarios::Variation::Edit& edit : change.edits)
+        for (const EditLine& line : edit_lines(edit)) {
+            const Tone tone = line.change == EditLine::Change::added     ? Tone::good
+                              : line.change == EditLine::Change::removed ? Tone::bad
+                                                                         : Tone::plain;
+            text += std::string(indent, ' ') +
+                    painted(tone, scenarios::printable(line.text), look) + "\n";
+        }
+    return text;
+}
+
+std::string check_text(const scenarios::Variation& change, std::size_t margin, const Look& look) {
+    if (!change.check) return {};
+    constexpr std::size_t label_width = 12;
+    const std::string start(margin, ' ');
+    std::string text;
+    const auto add = [&](const std::string& label, const std::string& sentence) {
+        text += paragraph(start + painted(Tone::uncertain, label, look), start + label,
+                          margin + label_width, sentence, look);
+    };
+    for (const std::string& sentence : change.check->remains)
+        add(text.empty() ? "remains" : "", sentence);
+    // A command is not wrapped, because it is to be copied.
+    text += fmt::format("{}{:{}}{}\n", start, "check", label_width,
+                        scenarios::printable(change.check->command));
+    if (const auto trials = change.check->stopped_after)
+        add("", fmt::format("only {} of this check were run, so it may find more",
+                            counted(*trials, "trial")));
     return text;
 }
 

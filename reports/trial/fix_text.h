@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "explore/explain/variation.h"
+#include "reports/text/look.h"
 
 /// The words for a suggested change, in the terminal and on pages.
 namespace redeliver::reports {
@@ -18,5 +19,9 @@ std::string limits_text(const scenarios::Variation& change);
 std::string fix_summary(const scenarios::Variation& change);
 /// How many trials with a single fault it took.
 std::string proof_text(const scenarios::Proof& proof);
+/// The added and removed steps and values, each line moved to the right by `indent` columns.
+std::string edits_text(const scenarios::Variation& change, std::size_t indent, const Look& look);
+/// The lines `remains` and `check`, with their labels in column `margin`. Empty without a check.
+std::string check_text(const scenarios::Variation& change, std::size_t margin, const Look& look);
 
 }  // namespace redeliver::reports

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "reports/text/paragraph.h"
+#include "scenarios/catalog/repair_crashes.h"
 
 namespace redeliver::reports {
 
@@ -35,7 +36,9 @@ std::string repair_story_lines(std::string_view story, std::string_view promise,
         if (repair.broken_story != story || repair.broken_promise != promise) continue;
         text += paragraph(
             painted(Tone::good, label, look), label, indent,
-            fmt::format("{}, which keeps {} {}", repair.name, repair.keeps, repair.how), look);
+            fmt::format("{}, which keeps {} {} It {}.", repair.name, repair.keeps, repair.how,
+                        scenarios::crash_result_of(repair.name).value_or("was not explored")),
+            look);
         text += fmt::format("{:{}}redeliver run {}\n", "", indent, repair.name);
     }
     return text.empty() ? text : "\n" + text;

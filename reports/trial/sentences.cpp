@@ -66,7 +66,7 @@ std::string with_other_value(const scenarios::Variation& variation) {
 void name_fault(std::string& text, std::uint32_t fault, const sim::Fault& what, const Step& step) {
     const std::string name = fmt::format("fault {}", fault + 1);
     if (step.as<sim::FaultFired>() != nullptr)
-        text = fmt::format("fault {} strikes: {}.", fault + 1, fault_text(what));
+        text = fmt::format("fault {} fires: {}.", fault + 1, fault_text(what));
     else if (text.find(name) == std::string::npos)
         text.insert(text.size() - 1, ", " + name);
 }

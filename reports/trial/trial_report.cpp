@@ -22,6 +22,8 @@ using properties::Verdict;
 using scenarios::Expected;
 using scenarios::PromiseVerdict;
 
+constexpr std::string_view unnamed_harm = "BROKEN";
+
 bool is_inert(const Trial& trial, std::size_t fault) {
     return std::ranges::find(trial.result.inert_faults, fault) != trial.result.inert_faults.end();
 }
@@ -177,6 +179,28 @@ std::string harm_shown(const Trial& trial) {
     return harm_of(shown, outcomes.lost > 0, outcomes.answered_twice > 0);
 }
 
+std::string expected_verdict(const Trial& trial) {
+    std::uint64_t held = 0;
+    bool have_all_held = true;
+    std::vector<std::string> on_purpose;
+    for (const auto& [name, verdict] : trial.result.verdicts) {
+        const Expected expected = expected_of(trial.scenario, name);
+        if (expected == Expected::holds) held += verdict.holds == Holds::holds ? 1 : 0;
+        if (expected == Expected::holds) have_all_held &= verdict.holds == Holds::holds;
+        if (expected == Expected::breaks && verdict.holds == Holds::violated)
+            on_purpose.emplace_back(name);
+    }
+    // A story about a mistake, a loss or a repetition is there to show that harm.
+    const std::string harm = harm_shown(trial);
+    if (!harm.empty() && (harm != unnamed_harm || trial.scenario.repaired_by || held == 0))
+        return harm + ", as this story shows";
+    if (held == 0) return "as expected";
+    std::string text = fmt::format("as expected: {}{} held", have_all_held ? "its " : "",
+                                   counted(held, "required promise"));
+    if (!on_purpose.empty()) text += fmt::format("; {} broke on purpose", joined(on_purpose));
+    return text;
+}
+
 std::string harm_of(const std::vector<std::string_view>& broken, bool is_lost, bool is_twice) {
     if (broken.empty()) return {};
     const auto breaks = [&](std::string_view promise) {
@@ -185,7 +209,7 @@ std::string harm_of(const std::vector<std::string_view>& broken, bool is_lost, b
     const bool is_about_replies = breaks("exactly_one_reply") || breaks("no_run_lost");
     if (is_about_replies && is_lost) return "LOST";
     if (is_about_replies && is_twice) return "ANSWERED TWICE";
-    return breaks("work_is_executed_once") ? "WORKED TWICE" : "BROKEN";
+    return breaks("work_is_executed_once") ? "WORKED TWICE" : std::string(unnamed_harm);
 }
 
 std::string trial_heading(const Trial& trial, const Look& look) {
@@ -207,15 +231,16 @@ std::string trial_heading(const Trial& trial, const Look& look) {
     return text + faults.render(look);
 }
 
-std::string trial_verdicts(const Trial& trial, const Look& look) {
+std::string trial_verdicts(const Trial& trial, Verbosity verbosity, const Look& look) {
     std::string text =
         verdict_lines("held", Tone::good, joined(names_with(trial, Holds::holds)), look);
     text += broken_lines(trial, look) + cost_lines(trial, look);
-    text += verdict_lines("vacuous", Tone::faint, joined(names_with(trial, Holds::vacuous)), look);
-    text += verdict_lines("unjudged", Tone::uncertain,
+    text += verdict_lines("untested", Tone::faint, joined(names_with(trial, Holds::vacuous)), look);
+    text += verdict_lines("cut short", Tone::uncertain,
                           joined(names_with(trial, Holds::inconclusive)), look);
     text += verdict_lines("excused", Tone::uncertain, excused_text(trial), look);
-    text += verdict_lines("totals", Tone::plain, totals_text(trial), look);
+    if (verbosity == Verbosity::verbose)
+        text += verdict_lines("totals", Tone::plain, totals_text(trial), look);
     text += verdict_lines("reached", Tone::plain, reached_text(trial), look);
     text += check_lines_text(trial, look);
     return text + verdict_lines("end", Tone::plain, end_text(trial), look);

@@ -16,6 +16,9 @@
 
 namespace redeliver::reports {
 
+/// Whether `--verbose` was given.
+enum class Verbosity : std::uint8_t { normal, verbose };
+
 /// One trial and all that determined it. Refers to what it is about.
 struct Trial {
     const scenarios::Scenario& scenario;
@@ -45,8 +48,12 @@ std::string harm_of(const std::vector<std::string_view>& broken, bool is_lost, b
 /// The name, the story's sentence, and the faults of the plan, each marked fired or inert.
 std::string trial_heading(const Trial& trial, const Look& look);
 
-/// What became of every promise, the totals of the ledger, the rare paths that were reached, and
-/// the fingerprint.
-std::string trial_verdicts(const Trial& trial, const Look& look);
+/// What became of every promise, the rare paths that were reached, and the fingerprint. If verbose,
+/// also the totals.
+std::string trial_verdicts(const Trial& trial, Verbosity verbosity, const Look& look);
+
+/// The last words on a trial that is as expected: the harm that it shows, or that its promises
+/// held.
+std::string expected_verdict(const Trial& trial);
 
 }  // namespace redeliver::reports

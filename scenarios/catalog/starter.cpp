@@ -52,13 +52,17 @@ constexpr std::array in_code = {
     InCode{"worker.on_failure", "What your except or catch does."},
     InCode{"worker.poison_threshold", "Deliveries after which you set a message aside."},
     InCode{"worker.timeout", "socket_timeout of your Redis client, and that of the database."},
-    InCode{"republisher.republish", "A cron job that publishes again what was left behind."},
+    InCode{"republisher.republish",
+           "A cron job that publishes again what was left behind. Keep this line: with the "
+           "default, by_age, it also adds copies of a poison message."},
     InCode{"republisher.age", "How old a row is before that job takes it."},
     InCode{"republisher.interval", "How often it runs."},
     InCode{"broker.appendfsync", "appendfsync in redis.conf."},
     InCode{"database.unique_reply", "UNIQUE on the table of answers."},
     InCode{"database.unique_idempotency_key", "UNIQUE on the idempotency key of a message."},
-    InCode{"database.replication", "synchronous_standby_names in postgresql.conf: set or not."},
+    InCode{"database.replication",
+           "synchronous_standby_names in postgresql.conf: set or not. Keep this line: with the "
+           "default, asynchronous, a failover loses messages."},
     InCode{"workload.runs", "Messages of one trial."},
     InCode{"workload.sessions", "Conversations, or customers, that they belong to."},
     InCode{"workload.span", "The time in which they come. For a rate or a curve: \"arrivals\"."},
@@ -209,10 +213,13 @@ std::string promises_comment(const Scenario& usual) {
 }
 
 std::string chat_members() {
-    const Scenario usual;
-    StarterWriter writer(usual);
+    // Stored stories rest on the defaults, so only a new one can start with these.
+    Scenario safe;
+    safe.system.republisher.republish = Republish::by_age_when_idle;
+    safe.system.database.replication = Replication::synchronous;
+    StarterWriter writer(safe);
     for (const InCode& each : in_code) {
-        const Setting* const setting = find_setting(usual, each.path);
+        const Setting* const setting = find_setting(safe, each.path);
         writer.add(std::string(each.path), each.stands_for,
                    setting == nullptr ? std::string_view{} : setting->allowed);
     }
@@ -247,8 +254,8 @@ std::string starter_story(const std::string& name, const SystemKind& system) {
     if (!system.starter().empty())
         return fmt::format("{{\n  \"name\": \"{}\",\n{}}}\n", name, system.starter());
     const std::string head = comment(
-        "A story for redeliver. Each setting has the value that counts without "
-        "its line, so that you need to keep only what you change. "
+        "A story for redeliver. Each setting has its default, unless its comment says otherwise, "
+        "so you need to keep only those lines and what you change. "
         "docs/reference/settings.md has the settings that are not here.",
         0);
     return fmt::format(

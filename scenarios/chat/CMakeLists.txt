@@ -30,6 +30,7 @@ add_folder_library(chat
 
 # Every story, in the order in which `redeliver list` shows them.
 embed_files(redeliver_chat FUNCTION embedded_catalog FOLDER stories FILES
+    four-promises.json
     lab-check.json
     no-reply-key.json
     crash-before-xack.json

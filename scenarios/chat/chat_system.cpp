@@ -48,6 +48,11 @@ std::vector<ReachedPath> paths_of(const properties::RarePaths& paths) {
     return {all.begin(), all.end()};
 }
 
+bool is_owed(const PromiseVerdict& promise) {
+    return promise.verdict.holds == properties::Holds::violated &&
+           promise.verdict.breach == properties::Breach::owed;
+}
+
 /// Ends a trial when nothing is left to do, or when nothing has come of waiting.
 class ChatReferee final : public Referee {
 public:
@@ -117,6 +122,7 @@ public:
                 return PromiseVerdict{promises[index].name, panel_->conclude(index, ending)};
             }});
         judged.reached = paths_of(panel_->paths());
+        if (std::ranges::any_of(judged.verdicts, is_owed)) judged.outcomes = ledger().outcomes();
         return judged;
     }
 

@@ -72,7 +72,7 @@ std::string setting_path(std::string_view pointer) {
 
 void decided_line(const StepContext& context, Line& line) {
     const auto& what = context.payload<Decided>();
-    line.what = "policy";
+    line.what = "setting";
     const auto policies = policy_table();
     if (what.policy >= policies.size()) {
         line.detail = fmt::format("number {}", what.policy);
@@ -83,9 +83,14 @@ void decided_line(const StepContext& context, Line& line) {
                               what.value < policy.values.size() ? policy.values[what.value] : "?");
 }
 
-void short_circuited_line(const StepContext&, Line& line) {
+std::string_view skipped_run_text(const StepContext& context) {
+    return context.payload<ShortCircuited>().status == Status::failed ? "has failed already"
+                                                                      : "is done already";
+}
+
+void short_circuited_line(const StepContext& context, Line& line) {
     line.what = "skips work";
-    line.detail = "the run is done already";
+    line.detail = fmt::format("the run {}", skipped_run_text(context));
 }
 
 std::string_view keeper_text(model::KeptOut::By by) {
@@ -208,8 +213,8 @@ std::string decided_sentence(const StepContext& context) {
 }
 
 std::string short_circuited_sentence(const StepContext& context) {
-    return fmt::format("{} skips the work on {}, which is done already", context.who(),
-                       context.subject());
+    return fmt::format("{} skips the work on {}, which {}", context.who(), context.subject(),
+                       skipped_run_text(context));
 }
 
 std::string kept_out_sentence(const StepContext& context) {

@@ -60,6 +60,10 @@ std::string text_with_settings(std::string_view text, const std::vector<std::str
     return rewritten(text, before, after);
 }
 
+std::string text_changed_to(std::string_view text, const Scenario& after) {
+    return rewritten(text, read_scenario(text, edited_file), after);
+}
+
 std::string text_to_edit(std::string_view text) {
     const Scenario story = read_scenario(text, edited_file);
     json::Value root = json::parse(text, edited_file);

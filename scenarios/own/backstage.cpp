@@ -408,6 +408,7 @@ scenarios::Judged Backstage::judge(sim::Ending ending) {
         promises_.conclude(was_cut_off, std::ranges::all_of(messages_, &NamedMessage::is_planned));
     judged.covered = covered_;
     judged.has_endless_retry = retry_loops_.last_retry() > last_progress_;
+    judged.has_endless_healthy_retry = retry_loops_.last_healthy_retry() > last_progress_;
     if (judged.has_endless_retry)
         for (scenarios::PromiseVerdict& each : judged.verdicts)
             if (each.verdict.holds == properties::Holds::violated &&

@@ -17,7 +17,7 @@ bool RetryLoops::is_progress_after_faults(const sim::Step& step, model::Meaning 
 
     const bool starts_work = step.kind == model::WorkStarted::kind;
     if (starts_work) count(attempts_[step.subject].executions);
-    if (meaning == Meaning::delivered) count(attempts_[step.subject].deliveries);
+    if (meaning == Meaning::delivered) attempts_[step.subject].count_delivery();
     const Attempts attempts = attempts_.get(step.subject);
     const std::uint32_t most = std::max(attempts.deliveries, attempts.executions);
     if (most <= limit_.value_or(default_crashes)) return true;
@@ -31,12 +31,17 @@ bool RetryLoops::is_progress_after_faults(const sim::Step& step, model::Meaning 
 
     // Poison that goes round retry topics is settled in every round.
     const bool can_succeed = content == Content::healthy || content == Content::flaky;
-    if (can_succeed && (meaning == Meaning::settled || meaning == Meaning::dead_lettered))
+    if (can_succeed && (meaning == Meaning::settled || meaning == Meaning::dead_lettered)) {
+        attempts_[step.subject].is_settled = true;
         return true;
+    }
     // A message that waits behind a failing one is delivered as often, but has all its attempts.
     if (starts_work && attempts.executions <= limit) return true;
+    // An outage can leave many copies of a message. What follows the last of them is no loop.
+    if (attempts.is_settled) return false;
     if (attempts.executions > limit || looping_ == sim::Subject::none) looping_ = step.subject;
     last_retry_ = step.at;
+    if (can_succeed) last_healthy_retry_ = step.at;
     return false;
 }
 

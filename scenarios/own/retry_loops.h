@@ -29,10 +29,12 @@ public:
     }
     /// Counts a delivery that no broker makes, such as a request or a polled row.
     void count_delivery(sim::Subject message, sim::Instant now) {
-        if (now >= faults_over_) count(attempts_[message].deliveries);
+        if (now >= faults_over_) attempts_[message].count_delivery();
     }
     /// The time of the last step that was part of a loop.
     sim::Instant last_retry() const { return last_retry_; }
+    /// The same for a message that could succeed.
+    sim::Instant last_healthy_retry() const { return last_healthy_retry_; }
     /// Words to follow the evidence about `owed`, such as `; it is in a crash loop`.
     std::string evidence(const sim::World& world, sim::Subject owed) const;
 
@@ -40,6 +42,13 @@ private:
     struct Attempts {
         std::uint16_t deliveries = 0;
         std::uint16_t executions = 0;
+        /// Its last delivery was settled, although it came after more attempts than the limit.
+        bool is_settled = false;
+
+        void count_delivery() {
+            count(deliveries);
+            is_settled = false;
+        }
     };
 
     static void count(std::uint16_t& attempts) {
@@ -52,6 +61,7 @@ private:
     std::optional<std::uint32_t> limit_;
     properties::MessageTable<Attempts> attempts_;
     sim::Instant last_retry_{};
+    sim::Instant last_healthy_retry_{};
     /// The message to blame: one that is worked on again and again, or else one that is delivered.
     sim::Subject looping_ = sim::Subject::none;
 };

@@ -61,6 +61,29 @@ KeyedRow History::row_of(const std::string& table, std::uint32_t key) const {
     return {.counter = find_named(design_.tables, table)->counter};
 }
 
+sim::StepNumber History::write_behind_miss(const Step& step, Item item) const {
+    const auto found = writes_.find({step.target, item.message});
+    if (found == writes_.end()) return sim::no_step;
+    // A write that would have matched was committed while the answer was on its way.
+    for (const Write& write : found->second | std::views::reverse) {
+        const bool is_its_row = item.child == 0 || write.child == 0 || write.child == item.child;
+        const bool matches = write.status && (step.where.empty() || write.status == step.where);
+        if (is_its_row && !matches) return write.step;
+    }
+    return sim::no_step;
+}
+
+void History::record_write(std::size_t table, RowChange change, model::database::RowView row,
+                           const own::Moment& moment) {
+    const Table& written = design_.tables[table];
+    // The inbox holds the name of a handler in the place of a status.
+    if (written.is_keyed || written.name == inbox_table) return;
+    Write write{.step = moment.step,
+                .child = static_cast<std::uint32_t>(written.children > 0 ? row[3].integer() : 0)};
+    if (change != RowChange::deleted && change != RowChange::lost) write.status = row[1].text();
+    writes_[{table, moment.subject}].push_back(std::move(write));
+}
+
 void History::record_effect(const Effect& effect, const own::Moment& moment) {
     model::Recording* const recording = backstage_.annotated();
     if (recording == nullptr || effect.name == inbox_table) return;
@@ -85,6 +108,7 @@ void History::on_row(std::size_t table, RowChange change, model::database::RowVi
                      const own::Moment& moment) {
     const std::string& name = design_.tables[table].name;
     if (backstage_.annotated() != nullptr) {
+        record_write(table, change, row, moment);
         if (change == RowChange::inserted) record_effect({name}, moment);
         if (change == RowChange::updated) record_effect({name, std::string(row[1].text())}, moment);
         if (change == RowChange::deleted || change == RowChange::lost)

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -71,6 +72,9 @@ public:
         return places_.at(table).updates;
     }
     KeyedRow row_of(const std::string& table, std::uint32_t key) const;
+    /// The write because of which this step has found no row: the last one that deleted or lost it,
+    /// or left it with another status. `no_step` if there is none, or if the trial is not recorded.
+    sim::StepNumber write_behind_miss(const Step& step, Item item) const;
 
 private:
     struct Place {
@@ -85,6 +89,15 @@ private:
         std::map<MessageId, std::array<int, 3>> counted = {};
     };
 
+    struct Write {
+        sim::StepNumber step = sim::no_step;
+        std::uint32_t child = 0;
+        /// Nothing if the row is gone afterwards.
+        std::optional<std::string> status = {};
+    };
+
+    void record_write(std::size_t table, own::RowChange change, model::database::RowView row,
+                      const own::Moment& moment);
     void on_keyed_row(Place& place, own::RowChange change, model::database::RowView row,
                       const own::Moment& moment);
     /// These two keep Recording::effects, if the trial is recorded.
@@ -98,6 +111,8 @@ private:
     const Design& design_;
     own::Backstage& backstage_;
     std::map<std::string, Place, std::less<>> places_;
+    /// By table and message, if the trial is recorded. Keyed tables have `updates` instead.
+    std::map<std::pair<std::size_t, MessageId>, std::vector<Write>> writes_;
 };
 
 }  // namespace redeliver::pipeline

@@ -70,9 +70,12 @@ Result result_of(const sim::Outcome<SqlAnswer>& answer) {
     return answer->ok() ? Result::done : Result::failed;
 }
 
+std::string wanted_status(const Step& step) {
+    return step.where.empty() || step.name == inbox_table ? "" : " with status " + step.where;
+}
+
 std::string missing_row_text(const Step& step) {
-    const bool has_status = !step.where.empty() && step.name != inbox_table;
-    return fmt::format("finds no row{}{}", has_status ? " with status " + step.where : "",
+    return fmt::format("finds no row{}{}", wanted_status(step),
                        step.verb == Verb::remove   ? " to delete"
                        : step.verb == Verb::update ? " to update"
                                                    : "");
@@ -379,10 +382,12 @@ Interpreter::Outcome Interpreter::run_statement(const Step& step, std::uint32_t 
     if (has_row) return {};
     if (step.if_missing) {
         system_.record(message_, Missing{});
-        system_.remark(message_, [&] { return " in " + step.name; });
+        system_.remark(message_, [&] { return " in " + step.name + wanted_status(step); });
     }
     // A cancellation that comes too early changes no row, so no other step would show it.
-    if (system_.backstage().annotated() != nullptr) note_finding(missing_row_text(step));
+    if (system_.backstage().annotated() != nullptr)
+        note_finding(missing_row_text(step),
+                     system_.history.write_behind_miss(step, {message_, child}));
     return {.branch = &step.if_missing};
 }
 

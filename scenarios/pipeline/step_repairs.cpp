@@ -88,6 +88,29 @@ public:
                                      : fmt::format("do '{}' last", words_of(steps_[at])));
     }
 
+    /// A handler that ends by deleting the row which it has read takes a missing row for done work.
+    /// To acknowledge before the delete is not enough: a second copy of the message still comes.
+    void accept_deleted_row() {
+        if (end_ < 3 || steps_.back().verb != Verb::ack) return;
+        const Step& last = steps_[end_ - 2];
+        // If a promise is about the row, the delete may be a compensation that must wait for it.
+        const bool is_promised = std::ranges::any_of(design_.promises, [&](const Promise& each) {
+            return each.effect.name == last.name || each.other.name == last.name;
+        });
+        if (last.verb != Verb::remove || is_promised || !last.where.empty()) return;
+        const std::size_t at = find([&](const Step& step) {
+            return step.verb == Verb::read && step.name == last.name && step.where.empty() &&
+                   step.if_missing && !only_answers(step.if_missing);
+        });
+        if (at + 3 >= end_ || list_.is_in_transaction(at)) return;
+        WrittenSteps changed = written_;
+        set_option(changed[at], "if_missing", json::list_value(one_step("ack")));
+        add(changed, fmt::format("acknowledge a message whose row in {} is gone, because '{}' "
+                                 "comes only after its work",
+                                 last.name, words_of(last)));
+        all_.back().drops_messages = true;
+    }
+
     /// It is a repair of its own, because the answer after failed work may reject an invalid
     /// message on purpose.
     void retry_failed_work() {
@@ -221,7 +244,7 @@ public:
             steps_[at].name);
         const Step& next = steps_[at + 1];
         const bool is_record =
-            next.verb == Verb::insert && !has_branch(next) &&
+            next.verb == Verb::insert && (!has_branch(next) || only_answers(next.if_exists)) &&
             std::ranges::find(design_.tables, next.name, &Table::name)->is_unique;
         const WrittenSteps rest = part(at + (is_record ? 2 : 1), end_);
         if (is_record || !uses_inbox())
@@ -368,10 +391,11 @@ void add_outbox_for_mark(const Design& design, const Step& mark, const Step& pub
 std::vector<scenarios::Redesign> step_repairs(const Design& design) {
     std::vector<scenarios::Redesign> all;
     const std::vector<StepList> lists = step_lists(design);
-    for (const auto repair : {&StepRepairs::acknowledge_last, &StepRepairs::wait_for_lock,
-                              &StepRepairs::one_transaction, &StepRepairs::inbox,
-                              &StepRepairs::outbox, &StepRepairs::report_failures,
-                              &StepRepairs::retry_failed_work, &StepRepairs::record_before_acting})
+    for (const auto repair :
+         {&StepRepairs::acknowledge_last, &StepRepairs::accept_deleted_row,
+          &StepRepairs::wait_for_lock, &StepRepairs::one_transaction, &StepRepairs::inbox,
+          &StepRepairs::outbox, &StepRepairs::report_failures, &StepRepairs::retry_failed_work,
+          &StepRepairs::record_before_acting})
         for (const StepList& list : lists) (StepRepairs(design, list, all).*repair)();
     for (const Handler& handler : design.handlers)
         for (std::size_t at = 0; at + 1 < handler.steps.size(); ++at)

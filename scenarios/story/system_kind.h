@@ -101,6 +101,8 @@ struct Judged {
     std::vector<std::uint8_t> covered = {};
     /// The trial ended while a message was retried without end.
     bool has_endless_retry = false;
+    /// That message is one that could succeed, and no poison.
+    bool has_endless_healthy_retry = false;
 };
 
 /// Watches a trial, says when it is over, and judges it. Made once, for one trial after the other,
@@ -116,7 +118,8 @@ public:
     /// Of the messages of the plan, so far.
     virtual std::uint64_t submitted() const = 0;
     virtual Judged judge(const Scenario& scenario, sim::Ending ending) = 0;
-    /// Instead, for who reads only the verdicts and the rare paths.
+    /// A cheaper form, with the verdicts and the rare paths. It has the outcomes only if a promise
+    /// is still owed, because a search then asks whether a user has lost something.
     virtual Judged judge_promises(const Scenario& scenario, sim::Ending ending) {
         return judge(scenario, ending);
     }

@@ -1,5 +1,6 @@
 add_layer_tests(cli
     SOURCES
+        claims_test.cpp
         files_test.cpp
         help_test.cpp
         compose_draft_test.cpp

@@ -248,7 +248,7 @@ TEST(Explain, EndsAsExpectedWhereTheStoryExpectsTheBreach) {
     EXPECT_EQ(finished.exit_code, 0);
     EXPECT_THAT(
         finished.out,
-        AllOf(HasSubstr("work_is_executed_once breaks"), HasSubstr("1-minimal"), HasSubstr("run-2"),
+        AllOf(HasSubstr("work_is_executed_once breaks"), HasSubstr("no single"), HasSubstr("run-2"),
               HasSubstr("--without-fault 1"), HasSubstr("--set worker.short_circuit=skip_done")));
     EXPECT_THAT(finished.out, HasSubstr("redeliver replay found/small.json --without-fault 1"));
     EXPECT_THAT(folder.files(), testing::ElementsAre("found/small.json"));
@@ -283,10 +283,11 @@ constexpr const char* no_faults = R"({"name": "pay", "story": "It has no faults.
 TEST(Explain, ExploresAStoryWithoutFaults) {
     const TemporaryFolder folder;
     const std::string story = folder.write("pay.json", no_faults);
-    const Finished finished = run_program({.arguments = {"explain", story}});
+    const Finished finished =
+        run_program({.arguments = {"explain", story}, .folder = folder.path()});
     EXPECT_EQ(finished.exit_code, 1) << finished.err;
     EXPECT_THAT(finished.out, AllOf(HasSubstr("card_exactly_once breaks"),
-                                    HasSubstr("redeliver explore " + story + " --set ")));
+                                    HasSubstr("redeliver explore out/pay/repaired.json\n")));
     EXPECT_EQ(run_program({.arguments = {"explain", story, "--seed", "1"}}).exit_code, 2);
 }
 

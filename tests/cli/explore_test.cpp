@@ -24,42 +24,28 @@ Finished explore(std::vector<std::string> arguments) {
     return run_program({.arguments = arguments});
 }
 
-/// The words of a command line as a shell would see them; it quotes with ' only.
-std::vector<std::string> words(const std::string& command) {
-    std::vector<std::string> found(1);
-    bool is_quoted = false;
-    for (const char c : command) {
-        if (c == '\'') {
-            is_quoted = !is_quoted;
-        } else if (c == ' ' && !is_quoted) {
-            found.emplace_back();
-        } else {
-            found.back() += c;
-        }
-    }
-    return found;
-}
+/// Without a republisher, one crash of a gateway breaks what `crash-before-xack` should hold.
+constexpr const char* with_republisher = "republisher.republish=by_age";
 
 TEST(Explore, EndsWith0WhenAStoryBreaksAsStatedAndSaysSo) {
-    const Finished finished =
-        explore({"crash-before-xack", "--strategy", "enumerate", "--verbose"});
+    const Finished finished = explore({"crash-before-xack", "--set", with_republisher, "--only",
+                                       "crash", "--strategy", "enumerate", "--verbose"});
     EXPECT_EQ(finished.exit_code, 0);
     EXPECT_EQ(finished.err, "");
-    EXPECT_THAT(finished.out, AllOf(HasSubstr("single faults were tried"),
+    EXPECT_THAT(finished.out, AllOf(HasSubstr("(crash) were tried"),
                                     HasSubstr("work_is_executed_once broke as expected"),
                                     HasSubstr("on the acting node"), HasSubstr("after_apply")));
 }
 
-TEST(Explore, ExplainsWhatTheStoryIsAboutFirst) {
+TEST(Explore, ExplainsTheUnexpectedViolationFirst) {
     const std::string out = explore({"crash-before-xack", "--only", "crash", "--verbose"}).out;
     const std::size_t stated = out.find("\nwork_is_executed_once\n  redeliver replay");
-    const std::size_t besides = out.find("\nno_run_lost\n  redeliver replay");
+    const std::size_t failed = out.find("\nexactly_one_reply\n  redeliver replay");
     ASSERT_NE(stated, std::string::npos);
-    ASSERT_NE(besides, std::string::npos);
-    EXPECT_LT(stated, besides);
-    EXPECT_THAT(out.substr(stated, besides - stated),
+    ASSERT_LT(failed, stated);
+    EXPECT_THAT(out.substr(failed, stated - failed),
                 AllOf(HasSubstr("  shrunk      1 fault, 3 → 1 message"),
-                      HasSubstr("  needed      fault 1: at the start of work on run-1"),
+                      HasSubstr("  needed      fault 1: before XADD for run-1 is sent"),
                       HasSubstr("  last chance step ")));
 }
 
@@ -82,12 +68,12 @@ TEST(Explore, NamesCommandsThatExplain) {
     const std::string out = explore({"crash-before-xack", "--only", "crash", "--verbose"}).out;
     const std::size_t begin = out.find("redeliver explain ");
     ASSERT_NE(begin, std::string::npos);
-    std::vector<std::string> command = words(out.substr(begin, out.find('\n', begin) - begin));
-    command.erase(command.begin());
+    std::vector<std::string> command =
+        arguments_of(out.substr(begin, out.find('\n', begin) - begin));
     const TemporaryFolder folder;
     const Finished explained = run_program({.arguments = command, .folder = folder.path()});
-    EXPECT_EQ(explained.exit_code, 0) << explained.err;
-    EXPECT_THAT(explained.out, HasSubstr("work_is_executed_once breaks"));
+    EXPECT_EQ(explained.exit_code, 1) << explained.err;
+    EXPECT_THAT(explained.out, HasSubstr("exactly_one_reply breaks"));
 }
 
 TEST(Explore, WritesShrunkCasesBesideThoseThatItFound) {
@@ -95,13 +81,12 @@ TEST(Explore, WritesShrunkCasesBesideThoseThatItFound) {
     run_program({.arguments = {"explore", "crash-before-xack", "--no-hints", "--only", "crash",
                                "--out", "found"},
                  .folder = folder.path()});
-    EXPECT_THAT(folder.files(),
-                Contains("found/crash-before-xack/work_is_executed_once/shrunk.json"));
+    EXPECT_THAT(folder.files(), Contains("found/crash-before-xack/exactly_one_reply/shrunk.json"));
     const Finished replayed = run_program(
-        {.arguments = {"replay", "found/crash-before-xack/work_is_executed_once/shrunk.json"},
+        {.arguments = {"replay", "found/crash-before-xack/exactly_one_reply/shrunk.json"},
          .folder = folder.path()});
     EXPECT_THAT(replayed.out, AllOf(HasSubstr("same fingerprint as recorded"),
-                                    HasSubstr("broke      work_is_executed_once")));
+                                    HasSubstr("broke      exactly_one_reply")));
 }
 
 TEST(Explore, SaysThatAllOfAllSingleFaultsWereTried) {
@@ -130,12 +115,15 @@ TEST(Explore, EndsWith2WhenItsBudgetEndsBeforeAllWasTried) {
     EXPECT_THAT(finished.out, HasSubstr("the budget ran out before everything was tried"));
 }
 
-TEST(Explore, EndsWith0OnceAStoryBrokeAsStatedThoughItsBudgetEnds) {
-    const Finished finished = explore({"crash-before-xack", "--trials", "500"});
+TEST(Explore, EndsWith0OnceAStoryWithOnlyBreaksHasBrokenThoughItsBudgetEnds) {
+    const Finished finished =
+        explore({"crash-before-xack", "--set", "expect.holds=[]", "--trials", "500"});
     EXPECT_EQ(finished.exit_code, 0);
     EXPECT_THAT(finished.out, AllOf(HasSubstr("work_is_executed_once broke as expected"),
                                     HasSubstr("the budget ran out before everything was tried")));
-    EXPECT_EQ(explore({"crash-before-xack", "--trials", "5"}).exit_code, 2) << "before it broke";
+    EXPECT_EQ(explore({"crash-before-xack", "--set", "expect.holds=[]", "--trials", "5"}).exit_code,
+              2)
+        << "before it broke";
 }
 
 TEST(Explore, PrintsACommandThatShowsTheBreachAgain) {
@@ -143,9 +131,7 @@ TEST(Explore, PrintsACommandThatShowsTheBreachAgain) {
                                                "worker.idle_threshold=5s", "--json"})
                                           .out);
     const Json breach = document["breaches"].back();
-    std::vector<std::string> command = words(breach["commands"][0]);
-    ASSERT_EQ(command[0], "redeliver");
-    command.erase(command.begin());
+    std::vector<std::string> command = arguments_of(breach["commands"][0]);
     command.push_back("--json");
     const Json replayed = Json::parse(run_program({.arguments = command}).out);
 
@@ -187,8 +173,8 @@ TEST(Explore, LeavesAPageThatLeadsToTheTrialWhereItBreaks) {
     const std::string page{std::istreambuf_iterator<char>(in), {}};
     EXPECT_THAT(
         page,
-        AllOf(HasSubstr("<h1>crash-before-xack gave its expected result</h1>"),
-              HasSubstr("href=\"crash-before-xack/work_is_executed_once/report.html#step="),
+        AllOf(HasSubstr("<h1>crash-before-xack did not give its expected result</h1>"),
+              HasSubstr("href=\"crash-before-xack/exactly_one_reply/report.html#step="),
               HasSubstr("redeliver explore crash-before-xack --no-hints --only crash --out found"),
               HasSubstr("<td class=\"\">XREADGROUP</td><td class=\"\">before_send</td>")));
 }

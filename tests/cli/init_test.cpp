@@ -108,7 +108,9 @@ TEST(Init, WritesNoLineOfWhichAnotherValueGoesUnnoticed) {
         const std::string out = told(changed);
         EXPECT_NE(out, as_written) << line.path;
         const bool is_idle = out.ends_with(as_written.substr(as_written.rfind(' ')));
-        if (is_idle && line.path != "expect.holds") {
+        // A line that differs from the default has that note already, and loses it.
+        const bool had_note = as_written.find(line.path + "=") != std::string::npos;
+        if (is_idle && !had_note && line.path != "expect.holds") {
             EXPECT_THAT(out, HasSubstr(line.path + "=")) << "nothing says that it has no effect";
         }
     }

@@ -54,21 +54,6 @@ private:
     TemporaryFolder folder_;
 };
 
-/// The arguments of a command whose words are plain or in single quotes.
-std::vector<std::string> arguments_of(const std::string& command) {
-    std::vector<std::string> words(1);
-    bool is_quoted = false;
-    for (const char each : command) {
-        if (each == '\'')
-            is_quoted = !is_quoted;
-        else if (each == ' ' && !is_quoted)
-            words.emplace_back();
-        else
-            words.back() += each;
-    }
-    return {words.begin() + 1, words.end()};
-}
-
 TEST_F(Lessons, AllAreTrueAndTheirCommandsGiveTheSameCount) {
     const Finished course = run({"course", "--out", "site"});
     ASSERT_EQ(course.exit_code, 0) << course.err;

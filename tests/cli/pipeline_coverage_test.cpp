@@ -7,7 +7,6 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/cli/program.h"
-#include "tests/source_root.h"
 
 namespace redeliver::cli {
 namespace pipeline_coverage_test {
@@ -21,8 +20,7 @@ using Words = std::vector<std::string>;
 
 Finished command(Words words, const Words& settings = {}) {
     for (const std::string& setting : settings) words.insert(words.end(), {"--set", setting});
-    return run_program(
-        {.arguments = std::move(words), .folder = house::source_root() / "tests/cli/pipelines"});
+    return run_among_pipelines(std::move(words));
 }
 
 Json explored(const std::string& design, const Words& settings = {}, Words options = {}) {

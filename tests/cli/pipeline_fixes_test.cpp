@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/cli/program.h"
-#include "tests/source_root.h"
 
 namespace redeliver::cli {
 namespace pipeline_fixes_test {
@@ -16,10 +15,7 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::Not;
 
-Finished command(std::vector<std::string> words) {
-    return run_program(
-        {.arguments = std::move(words), .folder = house::source_root() / "tests/cli/pipelines"});
-}
+Finished command(std::vector<std::string> words) { return run_among_pipelines(std::move(words)); }
 
 Json explained(const std::string& design) {
     return Json::parse(command({"explain", design + ".json", "--json"}).out);

@@ -328,8 +328,6 @@ TEST(Explain, RedesignsAPipeline) {
         story["workload"] = {{"runs", 2}};
         story["faults"]["random"]["crash_worker"] = {1, 2};
         EXPECT_THAT(fixes_of(command("explain", story, {"--json"})), HasSubstr(fix)) << steps;
-        // The text has it on one line, so that it can be pasted.
-        EXPECT_THAT(command("explain", story, {}).out, HasSubstr(fix)) << steps;
     }
 }
 

@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/cli/program.h"
-#include "tests/source_root.h"
 
 namespace redeliver::cli {
 namespace pipeline_steps_test {
@@ -18,8 +17,7 @@ using Words = std::vector<std::string>;
 
 Finished command(Words words, const Words& settings = {}) {
     for (const std::string& setting : settings) words.insert(words.end(), {"--set", setting});
-    return run_program(
-        {.arguments = std::move(words), .folder = house::source_root() / "tests/cli/pipelines"});
+    return run_among_pipelines(std::move(words));
 }
 
 Json explored(const std::string& design, const std::string& kind, const Words& settings = {}) {

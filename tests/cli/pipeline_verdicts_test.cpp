@@ -20,8 +20,7 @@ using testing::IsEmpty;
 Finished run_with(const std::string& design, const Words& settings, Words words = {}) {
     words.insert(words.begin(), {"run", design + ".json", "--explain-seconds", "0"});
     for (const std::string& setting : settings) words.insert(words.end(), {"--set", setting});
-    return run_program(
-        {.arguments = words, .folder = house::source_root() / "tests/cli/pipelines"});
+    return run_among_pipelines(std::move(words));
 }
 
 Json result_of(const std::string& design, const Words& settings = {}) {

@@ -126,6 +126,26 @@ Finished run_program(const Call& call) {
     return finished;
 }
 
+Finished run_among_pipelines(std::vector<std::string> arguments) {
+    static const TemporaryFolder folder;
+    if (is_empty(folder.path())) copy(house::source_root() / "tests/cli/pipelines", folder.path());
+    return run_program({.arguments = std::move(arguments), .folder = folder.path()});
+}
+
+std::vector<std::string> arguments_of(const std::string& command) {
+    std::vector<std::string> words(1);
+    bool is_quoted = false;
+    for (const char each : command) {
+        if (each == '\'')
+            is_quoted = !is_quoted;
+        else if (each == ' ' && !is_quoted)
+            words.emplace_back();
+        else
+            words.back() += each;
+    }
+    return {words.begin() + 1, words.end()};
+}
+
 TemporaryFolder::TemporaryFolder() {
     std::string name = (std::filesystem::temp_directory_path() / "redeliver-XXXXXX").string();
     if (::mkdtemp(name.data()) == nullptr) throw std::runtime_error("no folder");

@@ -37,6 +37,12 @@ struct Call {
 /// Runs `redeliver` and waits for it.
 Finished run_program(const Call& call);
 
+/// Runs it in a copy of tests/cli/pipelines, because it may save a repaired story there.
+Finished run_among_pipelines(std::vector<std::string> arguments);
+
+/// The arguments of a printed command, whose words are plain or in single quotes.
+std::vector<std::string> arguments_of(const std::string& command);
+
 /// A folder that is there for one test.
 class TemporaryFolder {
 public:

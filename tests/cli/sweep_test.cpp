@@ -69,12 +69,13 @@ TEST(SweepCommand, PrintsTheSameBytesWhateverTheJobs) {
     EXPECT_EQ(first.out, run_program(sweep_of(two)).out);
 }
 
-TEST(SweepCommand, RecommendsNoValueWithWhichASingleFaultBreaksAPromise) {
+TEST(SweepCommand, FailsIfASingleFaultBreaksAPromiseWithEveryValue) {
     // This story has no republisher, so a crash of its gateway loses a message with any threshold.
     const Finished finished = run_program(sweep_of({"--seeds", "2", "--want", "wait_p99<1m"}));
     EXPECT_EQ(finished.exit_code, 1);
-    EXPECT_THAT(finished.out, AllOf(HasSubstr("exactly_one_reply breaks"),
-                                    HasSubstr("redeliver explore "), Not(HasSubstr("\ntake "))));
+    EXPECT_THAT(finished.out,
+                AllOf(HasSubstr("exactly_one_reply breaks"), HasSubstr("redeliver explore "),
+                      HasSubstr("\nbut        it does not survive crash")));
 }
 
 TEST(SweepCommand, ChecksThePromisesOfAPipelineWhenItsWorkFails) {

@@ -110,7 +110,7 @@ const std::vector<Mistake> mistakes = {
     {{"run", "missing.json"}, {"missing.json", "No such file"}},
     {{"run", "/proc/self/fdinfo"}, {"this folder has no .json file"}},
     {{"replay", "/"}, {"cannot read /"}},
-    {{"explore", "/"}, {"/ is a folder"}},
+    {{"explore", "/proc/self/fdinfo"}, {"this folder has no .json file"}},
     {{"run", "--explain-seconds", "-1"}, {"--explain-seconds", "'-1'", "from 0"}},
     {{"replay"}, {"story is required", "redeliver replay --help"}},
     {{"replay", "crash-before-xack", "twice"}, {"twice"}},

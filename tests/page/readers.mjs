@@ -77,10 +77,10 @@ const tests = {
         const {promises} = await trace(tab, "about");
         if (!promises.some(({verdict, expected}) => verdict === "violated" && expected !== "nothing")) return;
         for (const [chance, words] of [
-            [{futures: 8, back_to: 1}, /^No last chance: .* 8 futures after every step, from the first on\.$/],
+            [{futures: 8, back_to: 1}, /^No last chance: .* 8 continuations after every step, from the first on\.$/],
             [{futures: 8, back_to: 1, is_halved: true}, /after each step that was tried, from the first on\.$/],
             [{futures: 8, back_to: 41}, /^No last chance was found: .* back to step 41\. Earlier ones were not/],
-            [{futures: 8}, /^No last chance was found: it breaks in each of 8 futures that were tried\.$/],
+            [{futures: 8}, /^No last chance was found: it breaks in each of 8 continuations that were tried\.$/],
             [{futures: 0}, /^A last chance was not looked for/],
         ]) {
             const source = `{

@@ -21,7 +21,7 @@ TEST(Promises, HaveNamesSentencesAndFoldsOfTheirOwn) {
         EXPECT_EQ(info.promise.back(), '.') << info.name;
         names.insert(info.name);
     }
-    EXPECT_EQ(names.size(), 14u);
+    EXPECT_EQ(names.size(), 15u);
 }
 
 TEST(Promises, AreNothingUnderAnotherName) {
@@ -128,7 +128,7 @@ TEST_F(JuryTest, JudgesTheNextTrialAsIfItWereTheFirst) {
         EXPECT_EQ(again[index].step, fresh[index].step) << jury[index].name();
         EXPECT_EQ(again[index].evidence, fresh[index].evidence) << jury[index].name();
         EXPECT_EQ(again[index].excused, 0u) << jury[index].name();
-        if (jury[index].name() != "stream_growth_is_bounded") {
+        if (!jury[index].name().ends_with("_is_bounded")) {
             EXPECT_EQ(broken[index].holds, Holds::violated) << jury[index].name();
         }
     }

@@ -2,6 +2,7 @@
 
 #include "properties/chat/no_acknowledgement_before_effect.h"
 #include "properties/chat/pending_list_drains.h"
+#include "properties/chat/poison_work_is_bounded.h"
 #include "properties/chat/stream_growth_is_bounded.h"
 #include "properties/chat/work_is_executed_once.h"
 #include "properties/chat/work_never_overlaps.h"
@@ -15,6 +16,37 @@ using DatabaseLost = model::DatabaseForgot::What;
 using BrokerLost = model::BrokerForgot::What;
 
 const Terms excusing = {.excuse = Terms::Excuse::forgotten};
+
+// ------------------------------------------------------------------ poison_work_is_bounded
+
+TEST(PoisonWorkIsBounded, AllowsTheThresholdAndOneMoreForEachEarlierCrash) {
+    const Terms twice = {.poison_threshold = 2};
+    const sim::Step poison = submitted(run(6), Content::poison);
+    const sim::Step work = work_started(run(6), worker_1);
+
+    EXPECT_EQ(judge(PoisonWorkIsBounded{twice}, history({poison, work, work})).holds, Holds::holds);
+    EXPECT_EQ(
+        judge(PoisonWorkIsBounded{twice}, history({poison, work, crashed(worker_1), work, work}))
+            .holds,
+        Holds::holds);
+    const Verdict verdict =
+        judge(PoisonWorkIsBounded{twice}, history({poison, work, work, work, crashed(worker_1)}));
+    EXPECT_EQ(verdict.holds, Holds::violated);
+    EXPECT_EQ(verdict.step, 4U);
+    EXPECT_EQ(verdict.evidence, "is poison, and was worked on 3 times; the limit is 2");
+}
+
+TEST(PoisonWorkIsBounded, CountsAllIdsOfAMessageAndNoHealthyOne) {
+    const Terms once = {.poison_threshold = 1};
+    const auto verdict_for = [&](Content content) {
+        return judge(PoisonWorkIsBounded{once},
+                     history({submitted(run(6), content), work_started(run(6), worker_1),
+                              work_started(model::run_of(6, 2), worker_2)}))
+            .holds;
+    };
+    EXPECT_EQ(verdict_for(Content::poison), Holds::violated);
+    EXPECT_EQ(verdict_for(Content::healthy), Holds::vacuous);
+}
 
 // ------------------------------------------------------------------ work_is_executed_once
 

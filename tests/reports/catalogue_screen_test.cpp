@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "explore/search/enumeration.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/format/codec.h"
 
@@ -11,15 +12,22 @@ namespace catalogue_screen_test {
 
 using testing::ContainsRegex;
 
-TEST(CatalogueScreen, ShowsAHeadlinePromiseThatBrokeAndNoneThatDidNotRun) {
-    scenarios::Scenario story = scenarios::find_story("crash-before-xack").value();
-    apply_setting(story, "worker.deduplicate=none");
+TEST(CatalogueScreen, ShowsAHeadlinePromiseThatOnlyAnotherCrashBreaks) {
+    scenarios::Scenario story = scenarios::find_story(headline_story).value();
+    apply_setting(story, "republisher.republish=never");
+    story.faults.pinned.pop_back();
+    const auto strategy = enumerate(story, {.variants = {scenarios::FaultVariant::crash}});
+    const std::string text =
+        headline_promises(story, run_story(story, {.seeds = 2}),
+                          scenarios::explore(story, *strategy, {}), {.width = 40});
+    EXPECT_THAT(text, ContainsRegex("No run is lost +held 2/2 +FAIL: broke [0-9]+/[0-9]+\n"));
+    EXPECT_THAT(text, ContainsRegex("consumer group +broke 2/2 +broke [0-9]+/[0-9]+\n"));
+}
+
+TEST(CatalogueScreen, CountsTheStoriesOfASystemThatFail) {
+    scenarios::Scenario story = scenarios::find_story(headline_story).value();
     apply_setting(story, "database.unique_reply=absent");
     const std::vector results = {run_story(story, {.seeds = 2})};
-
-    const std::string text = headline_promises(results, {.width = 40});
-    EXPECT_THAT(text, ContainsRegex("exactly one reply +crash-before-xack +FAIL: broke 2/2\n"));
-    EXPECT_THAT(text, testing::Not(testing::HasSubstr("Poison")));
     EXPECT_THAT(system_line("chat", results, {}), ContainsRegex("^chat +1 +1 +2 +1 FAIL\n"));
 }
 

@@ -4,6 +4,7 @@
 
 #include "explore/search/campaign.h"
 #include "scenarios/catalog/catalog.h"
+#include "scenarios/catalog/repair_crashes.h"
 
 namespace redeliver::reports {
 namespace repair_stories_test {
@@ -29,6 +30,15 @@ TEST(RepairStories, KeepThePromiseThatTheirHeadlineStoryBreaks) {
         // So a run of the catalogue checks it in all seeds.
         EXPECT_EQ(expected_of(repair, each.keeps), scenarios::Expected::holds);
     }
+}
+
+// tests/advice/repair_crashes.py checks what the results say.
+TEST(RepairStories, EachHasAResultForACrashAtEveryStep) {
+    for (const RepairStory& each : repair_stories())
+        EXPECT_TRUE(scenarios::crash_result_of(each.name)) << each.name;
+    for (const scenarios::Scenario& story : scenarios::all_stories())
+        EXPECT_TRUE(!story.repaired_by || scenarios::crash_result_of(story.repaired_by->scenario))
+            << story.name;
 }
 
 }  // namespace repair_stories_test

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "reports/campaign/story_notes.h"
+
 namespace redeliver::reports {
 namespace story_lines_test {
 
@@ -71,22 +73,22 @@ TEST(StoryLines, CountWhatWasExcusedOfWhatIsJudged) {
     forgetful.promises[0].excused = 1'200;
     forgetful.promises[1].excused = 7;
     EXPECT_THAT(
-        notes_of(forgetful, {}, Charset::ascii),
+        notes_of(story("short"), forgetful, {}, Charset::ascii),
         testing::ElementsAre("excused, because a server lost the message: no_run_lost 1,200",
                              HasSubstr("no fault was tried")));
-    EXPECT_THAT(notes_of(result("short"), {}, Charset::ascii),
+    EXPECT_THAT(notes_of(story("short"), result("short"), {}, Charset::ascii),
                 testing::ElementsAre(HasSubstr("no fault was tried")));
 }
 
 TEST(StoryLines, TellWhatNobodyAnsweredAndNobodyLost) {
     scenarios::StoryResult quiet = result("short");
     quiet.outcomes.waits.add_unanswered();
-    EXPECT_THAT(notes_of(quiet, {}, Charset::ascii),
+    EXPECT_THAT(notes_of(story("short"), quiet, {}, Charset::ascii),
                 testing::ElementsAre("1 of 2 messages could have been answered and were not: set "
                                      "aside, or never accepted",
                                      HasSubstr("no fault was tried")));
     quiet.outcomes.lost = 1;  // That has a column of its own.
-    EXPECT_THAT(notes_of(quiet, {}, Charset::ascii),
+    EXPECT_THAT(notes_of(story("short"), quiet, {}, Charset::ascii),
                 testing::ElementsAre(HasSubstr("no fault was tried")));
 }
 
@@ -120,14 +122,19 @@ TEST(SummaryLine, CountsWhatIsWrongAndWhatIsUnproven) {
 TEST(PromiseNotes, SaySafeOnlyIfNothingBroke) {
     using testing::ElementsAre;
     scenarios::StoryResult ran = result("short");
-    EXPECT_THAT(promise_notes(ran),
-                ElementsAre("broken on purpose: work_is_executed_once", "held: no_run_lost"));
+    ran.random_fired = {scenarios::FaultKind::reset};
+    EXPECT_THAT(promise_notes(story("short"), ran),
+                ElementsAre("broken on purpose: work_is_executed_once", "held: no_run_lost",
+                            "faults: random reset"));
     ran.promises[1].expected = Expected::nothing;
-    EXPECT_THAT(promise_notes(ran), ElementsAre("held: no_run_lost"));
+    EXPECT_THAT(promise_notes(story("short"), ran),
+                ElementsAre("held: no_run_lost", "faults: random reset"));
     ran.promises[1].violated = 0;
-    EXPECT_THAT(promise_notes(ran), ElementsAre("safe in these trials; held: no_run_lost"));
+    EXPECT_THAT(promise_notes(story("short"), ran),
+                ElementsAre("held: no_run_lost", "safe against these faults: random reset"));
     ran.promises[0].held = 0;
-    EXPECT_THAT(promise_notes(ran), ElementsAre("not tested: no_run_lost"));
+    EXPECT_THAT(promise_notes(story("short"), ran),
+                ElementsAre("not tested: no_run_lost", "faults: random reset"));
 }
 
 }  // namespace story_lines_test

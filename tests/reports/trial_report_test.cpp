@@ -59,12 +59,12 @@ TEST_F(TrialReport, HeadingMarksEachFaultFiredOrInert) {
 }
 
 TEST_F(TrialReport, VerdictsSayWhatHeldBrokeAndWasNotTested) {
-    EXPECT_EQ(trial_verdicts(trial, {}),
+    EXPECT_EQ(trial_verdicts(trial, Verbosity::verbose, {}),
               "held       no_run_lost\n"
               "broke      work_is_executed_once at 31.003s, step 15: run-6 is worked on a second "
               "time; the story\n"
               "           expects it\n"
-              "vacuous    poison_is_isolated\n"
+              "untested   poison_is_isolated\n"
               "totals     accepted 1, executions 2\n"
               "reached    crash_between_work_and_xack 1\n"
               "end        settled at 31.007s after 20 steps, fingerprint 0000000000000abc\n");
@@ -72,7 +72,8 @@ TEST_F(TrialReport, VerdictsSayWhatHeldBrokeAndWasNotTested) {
 
 TEST_F(TrialReport, VerdictsCountWhatWasExcused) {
     result.verdicts[0].verdict.excused = 2;
-    EXPECT_THAT(trial_verdicts(trial, {}), HasSubstr("excused    no_run_lost 2 times\n"));
+    EXPECT_THAT(trial_verdicts(trial, Verbosity::verbose, {}),
+                HasSubstr("excused    no_run_lost 2 times\n"));
 }
 
 TEST_F(TrialReport, JudgesAnExpectedBreachAsExpected) {
@@ -108,7 +109,7 @@ TEST_F(TrialReport, JudgesATrialThatRanIntoACapAsInconclusive) {
 TEST_F(TrialReport, MakesAStrangersStoryHarmless) {
     scenario.story = "Ends\x1b[31m badly.\r\nAnd lies.";
     result.verdicts[1].verdict.evidence = "\x1b[2J";
-    for (const char c : trial_heading(trial, {}) + trial_verdicts(trial, {}))
+    for (const char c : trial_heading(trial, {}) + trial_verdicts(trial, Verbosity::verbose, {}))
         EXPECT_TRUE(c == '\n' || static_cast<unsigned char>(c) >= 0x20);
 }
 

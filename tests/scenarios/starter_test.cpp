@@ -29,7 +29,7 @@ bool is_setting(const std::string& line) {
            line.find("\"story\"") == std::string::npos;
 }
 
-TEST(Starter, IsTheSameWithoutAnyOfItsLines) {
+TEST(Starter, NeedsOnlyTheLinesThatItSaysToKeep) {
     const std::vector<std::string> lines = lines_of(starter_story("mine", chat_system()));
     const auto without = [&](std::size_t left_out) {
         std::string text;
@@ -42,12 +42,18 @@ TEST(Starter, IsTheSameWithoutAnyOfItsLines) {
     for (std::size_t at = 0; at < lines.size(); ++at) {
         if (!is_setting(lines[at])) continue;
         ++settings;
-        EXPECT_EQ(without(at), whole) << lines[at];
+        std::string comment;
+        for (std::size_t above = at - 1; lines[above].find("//") != std::string::npos; --above)
+            comment = lines[above].substr(lines[above].find("//") + 2) + comment;
+        EXPECT_EQ(without(at) != whole, comment.find("Keep this line") != std::string::npos)
+            << lines[at];
     }
     EXPECT_GT(settings, 30u);
     Scenario usual;
     usual.name = "mine";
     usual.story = "Our system as it is.";
+    usual.system.republisher.republish = Republish::by_age_when_idle;
+    usual.system.database.replication = Replication::synchronous;
     EXPECT_EQ(whole, write_scenario(usual));
 }
 

@@ -16,7 +16,8 @@ class ShopTest(ProgramTest):
     def replay(self, code: int, system: str, *settings: str) -> str:
         """One trial of two messages without faults, with single blanks between its words."""
         given = sets("workload.runs=2", "workload.sessions=1", *settings)
-        return " ".join(self.call(code, "replay", system, "--seed", "1", *NO_FAULTS, *given).split())
+        printed = self.call(code, "replay", system, "--seed", "1", "--verbose", *NO_FAULTS, *given)
+        return " ".join(printed.split())
 
     def end(self, code: int, *settings: str) -> tuple[str, float]:
         """How a trial of the scripted system ends, and after how many seconds."""

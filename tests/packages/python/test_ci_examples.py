@@ -3,6 +3,7 @@
 Nothing here runs GitHub's actions or GitLab's images.
 """
 
+import json
 import os
 import shutil
 import subprocess
@@ -26,6 +27,7 @@ def load(name):
         ("github.yml", "github-workflows"),
         ("github-application.yml", "github-workflows"),
         ("github-shards.yml", "github-workflows"),
+        ("github-stories.yml", "github-workflows"),
         ("gitlab.yml", "gitlab-ci"),
     ],
 )
@@ -94,6 +96,17 @@ def test_the_github_jobs_with_shards(is_faulty, monkeypatch):
     assert [run_shell(step["run"]) for step in steps if "run" in step] == [0, int(is_faulty), 0]
     folder = steps[-1]["with"]["path"]
     check_results(folder, Path(folder, "junit.xml"), is_faulty)
+
+
+def test_the_github_job_for_stories(is_faulty):
+    Path("stories").mkdir()
+    republish = "never" if is_faulty else "by_age_when_idle"
+    story = {"name": "chat", "story": "Ours.", "system": {"republisher": {"republish": republish}}}
+    Path("stories/chat.json").write_text(json.dumps(story))
+    steps = load("github-stories.yml")["jobs"]["stories"]["steps"]
+    assert [run_shell(step["run"]) for step in steps if "run" in step] == [0, 0, int(is_faulty)]
+    folder = Path(steps[-1]["with"]["path"], "explore")
+    check_results(folder, folder / "junit.xml", is_faulty, "chat/no_run_lost")
 
 
 def test_the_gitlab_job(is_faulty):

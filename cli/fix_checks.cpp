@@ -1,0 +1,197 @@
+#include "cli/fix_checks.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/errors.h"
+#include "cli/explore_strategy.h"
+#include "cli/files.h"
+#include "cli/interruption.h"
+#include "explore/search/exploration_judgement.h"
+#include "reports/campaign/surprise_block.h"
+#include "reports/text/words.h"
+#include "scenarios/catalog/catalog.h"
+#include "scenarios/format/setting_list.h"
+#include "scenarios/format/story_text.h"
+#include "sim/fault_table.h"
+
+namespace redeliver::cli {
+
+namespace {
+
+using scenarios::FixCheck;
+using scenarios::Scenario;
+using scenarios::Variation;
+
+/// A limit in trials gives the same output on every machine.
+constexpr std::uint64_t most_check_trials = 10'000;
+
+void stop_at_signal(const scenarios::Whereabouts& /*trial*/) { Interruption::check(); }
+
+std::string names_text(const std::vector<std::string>& names) {
+    scenarios::json::Value list = scenarios::json::list_value();
+    for (const std::string& name : names)
+        list.children.push_back(scenarios::json::text_value(name));
+    return setting_text(list);
+}
+
+/// The settings with which a story that did not require the promise does so from now on. Its rare
+/// paths and totals describe the mistake, so they go.
+std::vector<std::string> settings_to_require(const Scenario& story, const std::string& promise) {
+    if (expected_of(story, promise) == scenarios::Expected::holds) return {};
+    std::vector<std::string> holds = to_hold(story);
+    holds.push_back(promise);
+    std::vector<std::string> breaks = story.expect.breaks;
+    std::erase(breaks, promise);
+    std::vector<std::string> settings = {"expect.breaks=" + names_text(breaks),
+                                         "expect.holds=" + names_text(holds)};
+    if (!story.expect.reaches.empty()) settings.emplace_back("expect.reaches=[]");
+    if (!story.expect.totals.empty()) settings.emplace_back("expect.totals={}");
+    return settings;
+}
+
+/// As short as the user's own file, if that can be read again.
+std::string repaired_text(const Selected& original, const Scenario& repaired) try {
+    std::optional<std::string> text;
+    if (!is_file(original.argument))
+        text = scenarios::find_story_text(original.argument);
+    else if (std::filesystem::is_regular_file(original.argument))
+        text = read_file(original.argument);
+    return text ? scenarios::text_changed_to(*text, repaired) : write_scenario(repaired);
+} catch (const scenarios::BadInput&) {  // It refers to a table in another file.
+    return write_scenario(repaired);
+}
+
+/// Returns the path of the file, or nothing if it cannot be written.
+std::optional<std::string> save_without_overwriting(const std::filesystem::path& wanted,
+                                                    const std::string& text) try {
+    std::filesystem::path path = wanted;
+    for (int number = 2; exists(symlink_status(path)); ++number) {
+        if (is_regular_file(path) && file_size(path) == text.size() &&
+            read_file(path.string()) == text)
+            return path.string();
+        path.replace_filename(fmt::format("{}-{}.json", wanted.stem().string(), number));
+    }
+    write_file(std::filesystem::absolute(path), text);
+    return path.string();
+} catch (const std::filesystem::filesystem_error&) {
+    return {};
+} catch (const UsageError&) {
+    return {};
+} catch (const OutputError&) {
+    return {};
+}
+
+FixCheck check_of(const Variation& fix, const std::string& promise, const Selected& story,
+                  const FixCheckOptions& options) {
+    std::vector<std::string> settings = fix.settings();
+    std::ranges::move(settings_to_require(story.scenario, promise), std::back_inserter(settings));
+    Selected repaired = story;
+    scenarios::apply_settings(repaired.scenario, settings);
+
+    FixCheck check;
+    // One value makes a short command as it is, and a case must keep its plan.
+    if (options.file && !fix.edits.empty() && !story.seed) {
+        Scenario alone = repaired.scenario;
+        alone.repaired_by.reset();
+        check.file = save_without_overwriting(*options.file, repaired_text(story, alone));
+        if (check.file) repaired.scenario = std::move(alone);
+    }
+    check.command = fmt::format(
+        "{} {} {}{}", system_of(story.scenario).program(), options.command.name,
+        reports::shell_word(check.file.value_or(story.argument)), options.command.options);
+    if (!check.file) {
+        settings.insert(settings.begin(), options.settings.begin(), options.settings.end());
+        for (const std::string& setting : settings)
+            check.command += " --set " + reports::shell_word(setting);
+    }
+    // Any other change already says why it is no fix.
+    if (fix.is_fix()) options.command.run(repaired, check);
+    return check;
+}
+
+void run_exploration(const ExploreOptions& options, const Selected& story, FixCheck& check) {
+    const auto strategy = make_strategy(options, story);
+    const scenarios::Exploration result = scenarios::explore(
+        story.scenario, *strategy,
+        {.trials = std::min(trial_limit(options).value_or(most_check_trials), most_check_trials),
+         .seconds = options.seconds ? std::optional(*options.seconds / 3 + 1) : std::nullopt,
+         .jobs = options.jobs,
+         .attend = stop_at_signal});
+    const bool is_stopped =
+        has_end(options.strategy)
+            ? result.scope.end == scenarios::Scope::End::ahead && !result.scope.is_baseline_broken
+            : result.tried != trial_limit(options);
+    if (is_stopped) check.stopped_after = result.tried;
+    for (const auto& problem :
+         judge(story.scenario, result, options.minimum_hits, fault_choice(options)).problems)
+        // Further trials may still reach what these have not.
+        if (!is_stopped ||
+            (problem.outcome == scenarios::Conclusion::wrong &&
+             expected_of(story.scenario, problem.promise) == scenarios::Expected::holds))
+            check.remains.push_back(problem.sentence);
+}
+
+}  // namespace
+
+CheckCommand explore_check(ExploreOptions options) {
+    std::string words = search_options(options);
+    return {"explore", std::move(words),
+            [options = std::move(options)](const Selected& story, FixCheck& check) {
+                run_exploration(options, story, check);
+            }};
+}
+
+CheckCommand run_check(std::optional<std::uint64_t> seeds, std::uint64_t first_seed,
+                       std::uint32_t jobs) {
+    std::string words = seeds ? fmt::format(" --seeds {}", *seeds) : "";
+    if (first_seed != 1) words += fmt::format(" --from {}", first_seed);
+    const auto run_seeds = [=](const Selected& story, FixCheck& check) {
+        const std::uint64_t wanted = story.seed ? 1 : seeds.value_or(story.scenario.seeds);
+        const scenarios::StoryResult result =
+            run_story(story.scenario, {.first_seed = story.seed.value_or(first_seed),
+                                       .seeds = std::min(wanted, most_check_trials),
+                                       .jobs = jobs,
+                                       .attend = stop_at_signal});
+        if (result.seeds < wanted) check.stopped_after = result.seeds;
+        for (const scenarios::SurpriseReport& surprise : result.surprises) {
+            if (story.seed && takes_many_trials(surprise)) continue;
+            if (surprise.seed || !check.stopped_after)
+                check.remains.push_back(reports::sentence(surprise, result, nullptr));
+        }
+    };
+    return {"run", std::move(words), run_seeds};
+}
+
+std::optional<std::filesystem::path> repaired_story_path(
+    const std::optional<std::filesystem::path>& folder, Format format, const Selected& story) {
+    if (!folder && format == Format::json) return {};
+    return folder.value_or("out") / story.folder / "repaired.json";
+}
+
+void add_fix_checks(explore::ExplainedCase& explained, const Selected& story,
+                    const FixCheckOptions& options) {
+    const std::string& promise = explained.shrunk.breakage.promise;
+    const bool is_required = expected_of(story.scenario, promise) == scenarios::Expected::holds;
+    for (auto* const list : {&explained.explanation.passing, &explained.explanation.partial})
+        for (Variation& fix : *list) {
+            if (Interruption::has_come()) return;
+            if (!fix.harm.empty()) continue;
+            try {
+                // A value for a promise that the story does not require leaves nothing to confirm.
+                if (!fix.edits.empty() || (is_required && fix.is_fix()))
+                    fix.check = check_of(fix, promise, story, options);
+            } catch (const UsageError&) {  // The command would refuse the changed story.
+                fix.check.reset();
+            } catch (const scenarios::BadInput&) {
+                fix.check.reset();
+            } catch (const sim::PlanError&) {
+                fix.check.reset();
+            }
+            if (options.fixes == Fixes::first) return;
+        }
+}
+
+}  // namespace redeliver::cli

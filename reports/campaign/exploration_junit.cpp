@@ -1,0 +1,79 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "reports/campaign/exploration_suite.h"
+#include "reports/exports/junit_xml.h"
+#include "reports/text/words.h"
+#include "reports/trial/sentences.h"
+#include "scenarios/build_info.h"
+
+namespace redeliver::reports {
+
+namespace {
+
+/// A case that fails if the judgement has a problem with this promise. Without a promise, it is
+/// about the search.
+JunitCase explored_case(const ExploredStory& story, std::string name, std::string_view promise) {
+    JunitCase test{.name = std::move(name)};
+    for (const ExplorationJudgement::Problem& problem : story.explored.judgement.problems) {
+        if (problem.promise != promise) continue;
+        const bool is_wrong = problem.outcome == scenarios::Conclusion::wrong;
+        test.outcome = is_wrong ? JunitCase::Outcome::failure : JunitCase::Outcome::error;
+        test.type = is_wrong ? "not as expected" : "not shown";
+        if (test.message.empty()) test.message = problem.sentence;
+        test.body.emplace_back("evidence", problem.sentence);
+    }
+    if (test.outcome == JunitCase::Outcome::passed) {
+        if (story.explored.result.scope.is_baseline_broken) {
+            test.outcome = JunitCase::Outcome::skipped;
+            test.message = "no fault was tried, because the story fails without one";
+        }
+        return test;
+    }
+    const auto breach = std::ranges::find(story.breaches, promise, &ReplayableBreach::promise);
+    if (breach != story.breaches.end()) {
+        if (const ExplainedCase* const explained = breach->explanation)
+            for (const Sentence& why :
+                 sentences(trial_of(*explained), explained->broken(), explained->explanation))
+                test.body.emplace_back("why", fmt::format("{}: {}", moment(why.at), why.text));
+        test.body.emplace_back("replay", breach->commands.front());
+    }
+    test.body.emplace_back("explore", story.command);
+    return test;
+}
+
+JunitSuite explored_suite(const ExploredStory& story) {
+    const scenarios::Exploration& result = story.explored.result;
+    JunitSuite suite{.name = story.name,
+                     .properties = {{"trials", fmt::format("{}", result.tried)},
+                                    {"fingerprint", fingerprint_text(result.fingerprint)},
+                                    {"build", scenarios::build_text()},
+                                    {"command", story.command}},
+                     .cases = {}};
+    for (const scenarios::ExploredPromise& promise : result.promises) {
+        if (promise.expected == scenarios::Expected::nothing) continue;
+        const std::string_view verb =
+            promise.expected == scenarios::Expected::holds ? "holds" : "breaks";
+        JunitCase test =
+            explored_case(story, fmt::format("{} {}", promise.name, verb), promise.name);
+        // A default promise need not be tested, but then it has not passed either.
+        if (test.outcome == JunitCase::Outcome::passed && promise.held + promise.violated == 0) {
+            test.outcome = JunitCase::Outcome::skipped;
+            test.message = "no trial tested it";
+        }
+        suite.cases.push_back(std::move(test));
+    }
+    suite.cases.push_back(explored_case(story, "the search is conclusive", {}));
+    return suite;
+}
+
+}  // namespace
+
+std::string explorations_junit(std::span<const ExploredStory> suite) {
+    std::vector<JunitSuite> suites;
+    for (const ExploredStory& story : suite) suites.push_back(explored_suite(story));
+    return junit_xml(suites);
+}
+
+}  // namespace redeliver::reports

@@ -1,0 +1,31 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "explore/explain/guards.h"
+#include "explore/search/campaign.h"
+#include "reports/text/look.h"
+#include "scenarios/story/scenario.h"
+
+/// The lines below a story's row. They say what its result covers, and what it does not.
+namespace redeliver::reports {
+
+/// The promises that the story expects to break, and that did.
+std::vector<std::string_view> broken_on_purpose(const scenarios::StoryResult& result);
+
+/// The promises that broke on purpose, that held, and that were not tested. Then the faults that
+/// fired, and the safeguards that are off.
+std::vector<std::string> promise_notes(const scenarios::Scenario& story,
+                                       const scenarios::StoryResult& result);
+
+/// The story's checks, the defaults that it depends on, what broke without being required, the work
+/// on poison, the excuses, and how many faults fired.
+std::vector<std::string> notes_of(const scenarios::Scenario& story,
+                                  const scenarios::StoryResult& result,
+                                  const std::optional<scenarios::Guards>& guards,
+                                  Charset charset = Charset::utf8);
+
+}  // namespace redeliver::reports
