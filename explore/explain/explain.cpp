@@ -156,8 +156,9 @@ private:
         });
         std::vector<std::optional<bool>> helps(found.size());
         const auto check = [&](std::size_t each) {
-            const bool has_enough = prover.has_ended() || (std::ranges::count(helps, true) > 0 &&
-                                                           prover.has_spent_much());
+            const bool has_enough =
+                prover.has_ended() || (std::ranges::count(helps, true) > 0 &&
+                                       prover.has_spent_much() && !may_spare_poison(found[each]));
             if (!helps[each]) helps[each] = !has_enough && helps_the_story(prover, found[each]);
             return *helps[each];
         };
@@ -173,6 +174,11 @@ private:
             if (explanation_.passing.size() < most_ways_out && check(each))
                 suggest(std::move(found[each]));
         add_redesigns(prover);
+        // Of two republishers, only one multiplies the work on a poison message.
+        std::ranges::stable_sort(explanation_.passing, {}, [](const Variation& each) {
+            return std::pair(each.origin != Variation::Origin::repair,
+                             each.price.after.poison_executions);
+        });
         // Beside a fix, only the changes that a reader would try first are worth their lines.
         std::erase_if(explanation_.partial, [&](const Variation& each) {
             return !explanation_.passing.empty() && each.origin == Variation::Origin::other &&
@@ -184,6 +190,15 @@ private:
             std::ranges::none_of(explanation_.suggestions(),
                                  [](const Variation& each) { return each.proof.is_finished; }))
             explanation_.extent = Explanation::Extent::budget_ended;
+    }
+
+    /// Whether the last fix adds work on a poison message, and this is another value of its
+    /// setting.
+    bool may_spare_poison(const Variation& other) const {
+        if (explanation_.passing.empty()) return false;
+        const Variation& last = explanation_.passing.back();
+        return path_in(last) == path_in(other) &&
+               last.price.after.poison_executions > last.price.before.poison_executions;
     }
 
     void add_redesigns(Prover& prover) {

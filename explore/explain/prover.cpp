@@ -78,7 +78,8 @@ bool Prover::prove(Variation& change) try {
     if (!price) return false;
     change.price = *std::move(price);
     change.proof = {};
-    if (!try_single_faults(change)) return false;
+    if (!try_single_faults(change) || !(change.price.has_held || change.proof.has_held))
+        return false;
     find_longest_outage(change);
     change.harm = change.price.has_endless_retry || change.proof.has_endless_retry
                       ? "a healthy message can be retried without end, and never settles"
@@ -146,6 +147,7 @@ bool Prover::try_single_faults(Variation& change) {
         if (!result) break;
         ++proof.trials;
         proof.has_endless_retry |= result->has_endless_healthy_retry;
+        proof.has_held |= verdict_of(*result, breakage_.promise).holds == Holds::holds;
         for (const Violation& violation : violations_in(*result)) {
             const auto& [promise, breach] = violation;
             const bool is_explained = promise == breakage_.promise;

@@ -138,20 +138,28 @@ std::optional<Variation> complete_fix(Prover& prover, const Scenario& story, con
                                       const std::vector<std::string>& others) {
     const std::optional<Counterexample> rest = prover.counterexample();
     if (!rest) return {};
+    std::optional<Variation> best;
+    std::string completed_by;
     for (const std::string& other : others) {
-        if (prover.has_ended()) break;
+        // Another value of the same setting may work less often on a poison message.
+        const bool may_improve = !best || (path_of_setting(other) == completed_by &&
+                                           best->price.after.poison_executions > 0);
+        if (prover.has_ended() || !may_improve) break;
         if (path_of_setting(other) == path_of_setting(value.setting) ||
             !prover.removes(*rest, {other}))
             continue;
-        auto both =
-            variation_of({{value.setting, other},
-                          "set " + value.setting + ", and " + other + " against a second cause"},
-                         story);
+        auto both = variation_of(
+            {{value.setting, other},
+             "set " + value.setting + " and " + other + "; the first alone is not enough"},
+            story);
         if (!both || !prover.prove(*both) || !both->is_fix()) continue;
+        if (best && both->price.after.poison_executions >= best->price.after.poison_executions)
+            continue;
         both->origin = value.origin;
-        return both;
+        best = std::move(both);
+        completed_by = path_of_setting(other);
     }
-    return {};
+    return best;
 }
 
 }  // namespace redeliver::scenarios

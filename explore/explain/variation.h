@@ -21,6 +21,8 @@ struct Price {
     std::uint64_t seeds = most_seeds;
     /// With the change, a healthy message is retried without end in some seed.
     bool has_endless_retry = false;
+    /// With the change, some seed tests the promise. Seeds without faults may never do that.
+    bool has_held = false;
 };
 
 /// A trial in which a changed system violates a promise.
@@ -44,6 +46,8 @@ struct Proof {
     std::optional<Duration> longest_outage = {};
     /// After some fault, a healthy message is retried without end.
     bool has_endless_retry = false;
+    /// Some trial has tested the explained promise, and it held.
+    bool has_held = false;
 };
 
 /// The command with which a user confirms a change, and what it will say.

@@ -92,8 +92,11 @@ std::optional<Price> WholeStory::price_of(const std::string& setting, Change cha
         const std::uint64_t growth = change == Change::two_values ? 2 : 20;
         const CappedTrials capped(runner_, 100'000 + growth * before_->events);
         const auto after = run(changed, Until::one_is_worse, {first_seed, seeds});
-        if (!after || !after->has_held) return {};
-        Price price{before_->outcomes, after->outcomes, seeds, after->has_endless_retry};
+        const bool was_tested =
+            before_->has_held || std::ranges::count(before_->broken, promise_) > 0;
+        if (!after || (was_tested && !after->has_held)) return {};
+        Price price{before_->outcomes, after->outcomes, seeds, after->has_endless_retry,
+                    after->has_held};
         if (does_more_harm(price)) return {};
         if (change != Change::value) {
             // Its command, which the user pastes next, runs these seeds.

@@ -115,9 +115,8 @@ std::vector<std::string> notes_of(const Scenario& story, const StoryResult& resu
     if (guards) {
         std::string taken_away;
         for (const std::string& setting : guards->taken_away) taken_away += " --set " + setting;
-        notes.push_back(
-            fmt::format("{} holds by defaults that the story does not write: it breaks with{}",
-                        guards->promise, taken_away));
+        notes.push_back(fmt::format("{} relies on default settings: it breaks with{}",
+                                    guards->promise, taken_away));
     }
     std::vector<std::string> broken;
     for (const PromiseResult& promise : result.promises)

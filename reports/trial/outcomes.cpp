@@ -35,11 +35,16 @@ std::string price_text(const scenarios::Price& price) {
     if (price.before.unawaited > 0 && price.before.unawaited == price.before.messages)
         return fmt::format("answered twice {} -> {}", grouped(price.before.answered_twice),
                            grouped(price.after.answered_twice));
-    return fmt::format("lost {} -> {}, answered twice {} -> {}, longest wait {} -> {}",
+    const std::string poison =
+        price.after.poison_executions == price.before.poison_executions
+            ? ""
+            : fmt::format(", most executions of a poison message {} -> {}",
+                          price.before.poison_executions, price.after.poison_executions);
+    return fmt::format("lost {} -> {}, answered twice {} -> {}, longest wait {} -> {}{}",
                        grouped(price.before.lost), grouped(price.after.lost),
                        grouped(price.before.answered_twice), grouped(price.after.answered_twice),
                        wait_text(price.before.waits.percentile(100)),
-                       wait_text(price.after.waits.percentile(100)));
+                       wait_text(price.after.waits.percentile(100)), poison);
 }
 
 Json outcomes_json(const properties::Outcomes& outcomes) {

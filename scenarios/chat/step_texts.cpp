@@ -202,13 +202,14 @@ std::string gave_up_sentence(const StepContext& context) {
 }
 
 std::string judged_sentence(const StepContext& context) {
-    return fmt::format("{} judges {}: {}", context.who(), context.subject(), context.line().detail);
+    return fmt::format("{} checks whether {} is poison: {}", context.who(), context.subject(),
+                       context.line().detail);
 }
 
 std::string decided_sentence(const StepContext& context) {
     const Line line = context.line();
     const std::string about = context.subject();
-    return fmt::format("{} goes by {}{}", line.who, line.detail,
+    return fmt::format("{} follows the setting {}{}", line.who, line.detail,
                        about.empty() ? "" : " for " + about);
 }
 

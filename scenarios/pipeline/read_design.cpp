@@ -443,6 +443,10 @@ Design read_design(json::Reader& system) {
     read_handlers(in, design);
     read_operations(in, design);
     check_whole(in, design);
+    // Only now is it known whether a step uses the inbox, which is a table too.
+    for (scenarios::Setting& setting : design.settings)
+        if (design.tables.empty() && setting.path == "database.replication")
+            setting.mistakes.clear();
     match_marks(in, design);
     trace_children(in, design);
     find_final_queues(design);

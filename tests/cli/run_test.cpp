@@ -60,7 +60,7 @@ TEST(Run, EndsWith1AndSaysWhyWhenARepairIsTurnedBack) {
               HasSubstr("\n      why "), HasSubstr("crashes while it deals with run-2"),
               HasSubstr("same seed   redeliver replay ack-after-work --seed 1 --set "
                         "worker.acknowledge=before_work\n"),
-              HasSubstr("passes      set worker.acknowledge=after_work, and republisher"),
+              HasSubstr("passes      set worker.acknowledge=after_work and republisher"),
               HasSubstr("explain     redeliver explain ack-after-work --seed 1 --set ")));
     EXPECT_THAT(finished.out, Not(HasSubstr("same trial")));
 }

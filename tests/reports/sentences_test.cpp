@@ -137,13 +137,15 @@ auto text_of(const std::string& words) { return Field(&Sentence::text, HasSubstr
 
 TEST(Sentences, NameThePolicyWhoseRepairIsTheNearestValueThatPasses) {
     EXPECT_THAT(told("fresh-key-per-retry", {.trials = 1'000}).value().sentences,
-                Contains(text_of("goes by users.retry_key = fresh for run-2; with same the promise "
-                                 "holds.")));
+                Contains(text_of(
+                    "follows the setting users.retry_key = fresh for run-2; with same the promise "
+                    "holds.")));
 }
 
 TEST(Sentences, NameNoPolicyWhereWhatPassesIsNeitherARepairNorUsual) {
     // Of all values only another order of publishing passes, by other instants.
-    EXPECT_THAT(told("done-with-reply").value().sentences, Not(Contains(text_of("goes by"))));
+    EXPECT_THAT(told("done-with-reply").value().sentences,
+                Not(Contains(text_of("follows the setting"))));
 }
 
 TEST(Sentences, TellOfTheRunThatWasAnsweredTooEarly) {
