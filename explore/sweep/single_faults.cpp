@@ -6,6 +6,7 @@
 #include <set>
 
 #include "explore/search/enumeration.h"
+#include "explore/search/replay_settings.h"
 #include "explore/search/strategy.h"
 #include "scenarios/format/codec.h"
 
@@ -49,7 +50,7 @@ SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& w
     }
     const std::unique_ptr<Strategy> strategy = enumerate(small, {.variants = variants});
     const std::vector<Attempt> attempts = attempts_of(*strategy);
-    std::vector<std::uint8_t> broke(attempts.size(), 0);  // Bytes, which threads write apart.
+    std::vector<const Wish*> missed(attempts.size(), nullptr);
     std::vector<std::optional<std::string>> promises(attempts.size());
     const bool is_complete =
         run_side_by_side(attempts.size(), workforce, [&](TrialRunner& runner, std::size_t at) {
@@ -62,9 +63,10 @@ SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& w
                                     checks_promises ? Level::ledger : Level::outcomes);
             measurement.add(attempt.seed, result, meter->conclude());
             if (checks_promises) promises[at] = measurement.first_broken(to_hold(story));
-            broke[at] = std::ranges::any_of(wishes, [&](const Wish& wish) {
-                return wish.forbids() && !wish.is_met_by(measurement);
+            const auto wish = std::ranges::find_if(wishes, [&](const Wish& each) {
+                return each.forbids() && !each.is_met_by(measurement);
             });
+            if (wish != wishes.end()) missed[at] = &*wish;
         });
     if (!is_complete) throw Interrupted();
     std::set<FaultVariant> by;
@@ -75,8 +77,14 @@ SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& w
             continue;
         }
         ++singles.tried;
-        if (broke[at] == 0 && !promises[at]) continue;
+        if (missed[at] == nullptr && !promises[at]) continue;
         ++singles.broke;
+        if (missed[at] != nullptr && singles.missed_condition.empty()) {
+            singles.missed_condition = missed[at]->written;
+            singles.replay_seed = attempts[at].seed;
+            singles.replay_settings = settings_to_replay(
+                {.seed = attempts[at].seed, .plan = attempts[at].plan}, small, *strategy);
+        }
         if (attempts[at].tried) by.insert(attempts[at].tried->variant);
     }
     singles.by.assign(by.begin(), by.end());

@@ -23,6 +23,10 @@ struct SingleFaults {
     /// The first promise that broke. If `broke` is 0, two overlapping messages broke it.
     std::optional<std::string> broken_promise = {};
     bool breaks_without_fault = false;
+    /// The first condition that was missed, and the trial that missed it.
+    std::string missed_condition = {};
+    std::vector<std::string> replay_settings = {};
+    std::uint64_t replay_seed = 1;
 
     bool passes() const { return broke == 0 && !broken_promise; }
 };

@@ -100,8 +100,9 @@ constexpr std::string_view kSingleFaultAdvice =
     "change the design, or use --without to exclude faults that your system need not survive";
 
 std::string violations_text(const scenarios::SingleFaults& singles) {
-    return fmt::format("{}{} of {} violate {}",
-                       singles.broken_promise ? *singles.broken_promise + " breaks; " : "",
+    return fmt::format("{}; {} of {} violate {}",
+                       singles.broken_promise ? *singles.broken_promise + " breaks"
+                                              : singles.missed_condition + " is missed",
                        grouped(singles.broke), counted(singles.tried, "single fault"),
                        singles.broken_promise ? "a promise or a condition" : "a condition");
 }
@@ -140,6 +141,15 @@ void add_command(std::vector<ChoiceLine>& lines, const Swept& swept, const Candi
     }
     settings.insert(settings.end(), candidate.singles.settings.begin(),
                     candidate.singles.settings.end());
+    // `explore` knows only the promises, so it would pass.
+    if (const scenarios::SingleFaults& singles = candidate.singles; !singles.broken_promise) {
+        lines.push_back({"",
+                         fmt::format("{} replay {} --seed {}{}{}", swept.program, swept.story,
+                                     singles.replay_seed, set_options(settings),
+                                     set_options(singles.replay_settings)),
+                         true});
+        return;
+    }
     std::string command =
         fmt::format("{} explore {}{}", swept.program, swept.story, set_options(settings));
     if (candidate.singles.by.size() <= few_kinds)
@@ -173,7 +183,7 @@ std::vector<ChoiceLine> choice_lines(const Swept& swept) {
                                              costs_of(best.measurement), checks_of(best))});
         lines.push_back(
             {"but", fmt::format("it does not survive {}, and no value that was checked survives "
-                                "every fault: {}; {}",
+                                "more kinds of fault: {}; {}",
                                 kinds_text(best.singles.by), violations_text(best.singles),
                                 kSingleFaultAdvice)});
         add_command(lines, swept, best);

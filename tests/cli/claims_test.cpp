@@ -154,6 +154,28 @@ TEST_F(Claims, APromiseUnderBreaksDoesNotCountAgainstAFix) {
                 HasSubstr("passes      --set database.replication=synchronous"));
 }
 
+TEST_F(Claims, AFixIsFoundThoughOnlyAFaultTestsItsPromise) {
+    ASSERT_EQ(command("init").exit_code, 0);
+    EXPECT_THAT(command("run mine.json --seeds 5").out,
+                AllOf(HasSubstr("as expected: 2 hold\n"), HasSubstr("not tested: one_run_per")));
+    EXPECT_THAT(
+        command("explore mine.json --only crash --set workload.runs=2 --set users.retry_key=fresh")
+            .out,
+        HasSubstr("passes      --set users.retry_key=same"));
+}
+
+TEST_F(Claims, TheFirstFixDoesNotMultiplyTheWorkOnPoison) {
+    const std::string search =
+        R"(explore one-poison.json --only crash --set republisher.republish=never --set workload.runs=2 --set expect.holds=["no_run_lost"])";
+    EXPECT_THAT(unwrapped(command(search)),
+                HasSubstr("passes --set republisher.republish=by_age_when_"));
+    EXPECT_THAT(unwrapped(command(search + " --verbose")),
+                ContainsRegex("most executions of a poison message 3 → (9|10)"));
+    const Finished two = command(
+        R"(run one-poison.json --set republisher.republish=never --set worker.on_failure=acknowledge --set workload.runs=10 --set expect.holds=["no_run_lost","exactly_one_reply","poison_is_isolated"])");
+    EXPECT_THAT(follow(two, "check").out, HasSubstr("worked on up to 3 times"));
+}
+
 TEST_F(Claims, TheExampleHasNoFaultIfNoneIsNeeded) {
     EXPECT_THAT(command("explore four-promises --only crash --no-hints").out,
                 HasSubstr("needed      no fault"));
@@ -250,6 +272,25 @@ TEST_F(Claims, ASweepRecommendsTheBestValueThatAFaultBreaks) {
     EXPECT_THAT(unwrapped(finished),
                 ContainsRegex("take worker.batch=.* but it does not survive fail_over_server"));
     EXPECT_EQ(command(sweep + " --without fail_over_server").exit_code, 0);
+}
+
+TEST_F(Claims, ASweepNamesTheConditionThatAFaultMissesAndReplaysIt) {
+    const Finished finished =
+        command("sweep failover.json --vary worker.batch=1,5 --want worked_twice=0 --seeds 5");
+    EXPECT_THAT(unwrapped(finished), HasSubstr("worked_twice=0 is missed"));
+    EXPECT_THAT(follow(finished, "").out, HasSubstr("was worked on a second time"));
+}
+
+TEST_F(Claims, ADesignWithoutTablesNeedsNoSafeguardOfTheDatabase) {
+    const std::string story = R"({"name": "mail", "story": "It sends mail.", "system": {
+        "kind": "pipeline", "broker": "sqs", "queues": {"jobs": {}}, "services": {"mail": {}},
+        "handlers": {"mailer": {"on": "jobs", "steps": ["call mail", "ack"]}},
+        "promises": {"mail": "at_least_once"}}, "seeds": 1})";
+    folder.write("mail.json", story);
+    EXPECT_THAT(command("run mail.json").out,
+                AllOf(HasSubstr("held: "), Not(HasSubstr("safeguards"))));
+    EXPECT_THAT(command(R"(run mail.json --set tables={"log":"plain"})").out,
+                ContainsRegex("safeguards that are off: .*database.replication=asynchronous"));
 }
 
 TEST_F(Claims, TheStarterSurvivesEverySingleFault) {
