@@ -49,7 +49,7 @@ std::string finding(const Trial& trial, const Verdict& verdict) {
 
 std::string broken_text(const Trial& trial, const PromiseVerdict& promise) {
     const Verdict& verdict = promise.verdict;
-    std::string_view expected = "";
+    std::string_view expected;
     switch (expected_of(trial.scenario, promise.name)) {
     case Expected::breaks: expected = "; the story expects it"; break;
     case Expected::holds: expected = "; the story expects it to hold"; break;

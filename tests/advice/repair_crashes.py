@@ -69,7 +69,9 @@ def result_of(redeliver: str, story: str) -> str:
     load = smaller_load(redeliver, story)
     explored = document(redeliver, "explore", story, "--only", "crash", "--no-hints", "--jobs", "1", *load)
     scope = f" (tried with {FEW_MESSAGES} messages)" if load else ""
-    required = {each["name"]: each["verdicts"] for each in explored["promises"] if each["expected"] == "holds"}
+    required = {
+        each["name"]: each["verdicts"] for each in explored["promises"] if each["expected"] == "holds"
+    }
     for breach in explored["breaches"]:
         if breach["promise"] in required:
             crash = crash_in(redeliver, breach["commands"][-1])
@@ -93,7 +95,9 @@ def main() -> int:
         parser.error("--write needs all stories")
     stories = FEW if options.short else repairs(options.redeliver)
     with ThreadPoolExecutor(2) as pool:
-        found = dict(zip(stories, pool.map(lambda story: result_of(options.redeliver, story), stories), strict=True))
+        found = dict(
+            zip(stories, pool.map(lambda story: result_of(options.redeliver, story), stories), strict=True)
+        )
     if options.write:
         RESULTS.write_text(json.dumps(found, indent=2) + "\n")
         return 0
@@ -104,7 +108,9 @@ def main() -> int:
             wrong += 1
             print(f"{story}: `run` does not say that it {result}; use --write")
     broken = sum(result.startswith("does not") for result in found.values())
-    print(f"{len(found)} repairs: {len(found) - broken} survive every crash, {broken} name one, {wrong} wrong")
+    print(
+        f"{len(found)} repairs: {len(found) - broken} survive every crash, {broken} name one, {wrong} wrong"
+    )
     return 1 if wrong else 0
 
 

@@ -14,9 +14,10 @@
 namespace redeliver::scenarios {
 namespace four_promises_test {
 
-Exploration with_crashes(const Scenario& story, std::uint64_t seed = 1) {
+Exploration with_crashes(const Scenario& story, std::uint64_t seed,
+                         std::optional<std::uint64_t> trials = {}) {
     const auto strategy = enumerate(story, {.seed = seed, .variants = {FaultVariant::crash}});
-    return explore(story, *strategy, {});
+    return explore(story, *strategy, {.trials = trials});
 }
 
 std::uint64_t violations_of(const Exploration& result, std::string_view promise) {
@@ -35,9 +36,11 @@ TEST(FourPromises, HoldUnderACrashAtEveryStep) {
 TEST(FourPromises, NeedEachSafeguardThatTheStoryNames) {
     struct Removal {
         std::string key, setting, breaks;
+        std::optional<std::uint64_t> trials = {};
     };
     const std::vector<Removal> removals = {
-        {"acknowledge", "worker.acknowledge=before_work", "poison_is_isolated"},
+        // The republisher then repeats the poison message for ever, so each trial is long.
+        {"acknowledge", "worker.acknowledge=before_work", "poison_is_isolated", 5},
         {"claim", "worker.claim=never", "no_run_lost"},
         {"judge_poison", "worker.judge_poison=never", "poison_work_is_bounded"},
         {"poison_actions", "worker.poison_actions=add_ack_mark", "poison_is_isolated"},
@@ -55,11 +58,11 @@ TEST(FourPromises, NeedEachSafeguardThatTheStoryNames) {
         named.insert((*each)[1]);
 
     std::set<std::string> removed;
-    for (const auto& [key, setting, breaks] : removals) {
+    for (const auto& [key, setting, breaks, trials] : removals) {
         Scenario story = find_story("four-promises").value();
         apply_setting(story, setting);
         EXPECT_EQ(expected_of(story, breaks), Expected::holds);
-        EXPECT_GT(violations_of(with_crashes(story), breaks), 0U) << setting;
+        EXPECT_GT(violations_of(with_crashes(story, 1, trials), breaks), 0U) << setting;
         removed.insert(key);
     }
     EXPECT_EQ(removed, named);
