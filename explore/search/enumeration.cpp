@@ -64,11 +64,16 @@ Reach reach_of(const Site& site, sim::Point point, const Single& first, sim::Ste
     return Reach::after;
 }
 
+/// A story whose promises under `breaks` need a fault is explored in any case, to show them.
 bool fails_unexpectedly(const Scenario& story, const TrialResult& result) {
-    return std::ranges::any_of(result.verdicts, [&](const PromiseVerdict& each) {
-        return each.verdict.holds == properties::Holds::violated &&
-               expected_of(story, each.name) == Expected::holds;
-    });
+    bool has_failed = false;
+    for (const PromiseVerdict& each : result.verdicts) {
+        const bool is_violated = each.verdict.holds == properties::Holds::violated;
+        const Expected expected = expected_of(story, each.name);
+        if (expected == Expected::breaks && !is_violated) return false;
+        has_failed |= expected == Expected::holds && is_violated;
+    }
+    return has_failed;
 }
 
 /// A repeated failure brings its message to a dead-letter handler long after the baseline has

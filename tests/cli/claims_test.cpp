@@ -70,6 +70,16 @@ TEST_F(Claims, AnExpectedBreakDoesNotExcuseAnUnfinishedSearch) {
         0);
 }
 
+TEST_F(Claims, ABrokenBaselineEndsTheSearchUnlessABreakNeedsAFault) {
+    const std::string search =
+        R"(explore four-promises --only crash --no-hints --set expect.holds=["replies_keep_session_order"] --set expect.breaks=)";
+    EXPECT_EQ(document(search + "[]")["tried"], 1);
+    const Json all =
+        document(search + R"(["exactly_one_reply"] --set database.unique_reply=absent)");
+    EXPECT_EQ(all["outcome"], "wrong");
+    EXPECT_GT(all["tried"], 300);
+}
+
 TEST_F(Claims, RunNamesTheFaultsAndTheSafeguardsThatAreOff) {
     EXPECT_THAT(
         unwrapped(command("run poison-moved-at-once")),
