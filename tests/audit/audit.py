@@ -94,7 +94,7 @@ def explore(redeliver: Redeliver, story: str, hole: dict, promises: list, repair
 
 
 def broken_case(story: str, hole: dict, promises: list) -> list:
-    """What to explain: the first that the exploration found, or the random trial that is named
+    """What to explain: the example that the exploration saved, or the random trial that is named
     because fewer faults suffice for it."""
     if "seed" not in hole:
         return [f"{hole['name']}/{story}/{hole['promise']}/case.json"]
@@ -165,7 +165,7 @@ def fewest_hits(log: str) -> int:
 def section(
     told: dict, promises: list, results: list, spared: list, singles: int, log: str
 ) -> list:
-    trials = re.search(r"^([\d,]+) attempts .*random\)? in", log, re.M)
+    trials = re.search(r"^([\d,]+) \w+ .*random\)? in", log, re.M)
     assert trials is not None and log.rstrip().endswith("as expected")
     return [
         f"The repaired design keeps all {len(promises)} of its promises under {number(singles)} single faults and in "

@@ -67,7 +67,7 @@ def check_mermaid(folder: Path, trace: Trace, found: dict) -> None:
         raise Wrong("something is left out of a whole diagram")
     if not is_whole and not any(note.startswith("showing steps") for note in found["notes"]):
         raise Wrong("it is cut, and no note says so")
-    claim("faults that strike", sum(bool(re.match(r"[\d.]+s fault \d+ strikes", note))
+    claim("faults that fire", sum(bool(re.match(r"[\d.]+s fault \d+ fires", note))
                                     for note in found["notes"]), faults)
     breaches = sum(note.startswith("BREAKS ") for note in found["notes"])
     if is_whole:

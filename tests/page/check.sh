@@ -74,7 +74,7 @@ fi
 if wanted overviews; then
     # The page of all stories, green and red, and that of an exploration.
     "$redeliver" run crash-before-xack lab-check --out green >/dev/null
-    "$redeliver" explore crash-before-xack --out explored >/dev/null
+    "$redeliver" explore four-promises --only crash --out explored >/dev/null
     node "$here/suite_test.mjs" "$chromium" green found explored
     "$redeliver" sweep everything-at-once --vary worker.idle_threshold=5s..2m --vary worker.batch=1,10 --seeds 20 \
         --out swept >/dev/null
