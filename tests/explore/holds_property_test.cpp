@@ -27,6 +27,9 @@ public:
               "database.unique_reply=absent", "worker.batch=1", "database.replication=synchronous",
               "expect.excuse=forgotten"})
             if (below(3) == 0) apply_setting(story, setting);
+        // Poison that is acknowledged early is republished for ever, which takes minutes.
+        if (story.system.worker.acknowledge != Scenario().system.worker.acknowledge)
+            story.workload.poison = 0;
         story.faults.random = {{FaultKind::crash_worker, {0, 1}},
                                {FaultKind::crash_gateway, {0, 1}}};
         story.expect.breaks = {below(2) == 0 ? "work_is_executed_once"
