@@ -72,10 +72,10 @@ TEST_F(Claims, AnExpectedBreakDoesNotExcuseAnUnfinishedSearch) {
 
 TEST_F(Claims, ABrokenBaselineEndsTheSearchUnlessABreakNeedsAFault) {
     const std::string search =
-        R"(explore four-promises --only crash --no-hints --set expect.holds=["replies_keep_session_order"] --set expect.breaks=)";
-    EXPECT_EQ(document(search + "[]")["tried"], 1);
+        R"(explore four-promises --only crash --no-hints --set expect={"holds":["replies_keep_session_order"],"breaks":)";
+    EXPECT_EQ(document(search + "[]}")["tried"], 1);
     const Json all =
-        document(search + R"(["exactly_one_reply"] --set database.unique_reply=absent)");
+        document(search + R"(["exactly_one_reply"]} --set database.unique_reply=absent)");
     EXPECT_EQ(all["outcome"], "wrong");
     EXPECT_GT(all["tried"], 300);
 }
