@@ -27,7 +27,7 @@ namespace {
 
 using Way = ExploreOptions::Strategy;
 
-/// The broken promises of one story that a full report explains. Of the others, it has commands.
+/// A full report explains this many broken promises of a story. The others get only commands.
 constexpr std::size_t most_explained = 2;
 
 ExitCode explore_by_step(const ExploreOptions& options, Streams& streams) {

@@ -24,7 +24,7 @@ public:
 private:
     void clear() override;
 
-    std::map<sim::Subject, std::uint32_t> executions_;  // Of each poison message.
+    std::map<sim::Subject, std::uint32_t> executions_;  // Counted for each poison message.
     std::uint32_t crashes_ = 0;
 };
 

@@ -46,7 +46,7 @@ Finding finding_of(const Explored& explored, const ReplayableBreach& breach) {
     return finding;
 }
 
-/// Of a promise that broke. Nothing if the story does not list it.
+/// Describes a broken promise. Returns nothing if the story does not list it.
 std::optional<Outcome> outcome_of(Expected expected) {
     if (expected == Expected::breaks) return Outcome::as_expected;
     if (expected == Expected::holds) return Outcome::wrong;
