@@ -1,6 +1,7 @@
 #include "cli/compose_draft.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>

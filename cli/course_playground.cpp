@@ -1,6 +1,7 @@
 #include "cli/course_playground.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "cli/errors.h"
 #include "cli/exercises/exercise.h"

@@ -1,6 +1,7 @@
 #include "cli/flow_merge.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,7 @@
 #include "cli/help_page.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <sstream>

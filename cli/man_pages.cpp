@@ -1,6 +1,7 @@
 #include "cli/man_pages.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <bit>

@@ -1,8 +1,7 @@
-# Included by ctest with PROGRAM, NAME and whether it is LONG: one entry for each suite of a GoogleTest
-# program. Its tests then run in one process, so that what several of them look at is made once.
-# REDELIVER_TESTS_BUILT is `long` or `short` where only those programs were built.
-if((LONG AND "$ENV{REDELIVER_TESTS_BUILT}" STREQUAL "short")
-        OR (NOT LONG AND "$ENV{REDELIVER_TESTS_BUILT}" STREQUAL "long"))
+# Included by ctest with PROGRAM, NAME and GROUP: one entry for each suite of a GoogleTest program. Its tests
+# then run in one process, so that what several of them look at is made once.
+# If only some groups were built, REDELIVER_TESTS_BUILT is a regular expression for them.
+if(DEFINED ENV{REDELIVER_TESTS_BUILT} AND NOT GROUP MATCHES "$ENV{REDELIVER_TESTS_BUILT}")
     return()
 endif()
 execute_process(COMMAND ${PROGRAM} --gtest_list_tests
@@ -22,9 +21,7 @@ foreach(suite IN LISTS suites)
     string(REGEX REPLACE "\n|\\.$" "" suite "${suite}")
     add_test(${suite} ${PROGRAM} --gtest_filter=${suite}.* --gtest_brief=1)
     set_tests_properties(${suite} PROPERTIES
+        LABELS ${GROUP}
         TIMEOUT 900
         ENVIRONMENT "${environment}")
-    if(LONG)
-        set_tests_properties(${suite} PROPERTIES LABELS long)
-    endif()
 endforeach()

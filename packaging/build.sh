@@ -13,7 +13,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 umask 022
 
 readonly program=$build/redeliver_static
-# The program has its version from CMakeLists.txt.
+# The program has its version from cmake/version.txt.
 version=$("$program" --version | awk 'NR == 1 { print $2 }')
 architecture=$(dpkg --print-architecture)
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct)}

@@ -1,7 +1,7 @@
 # Natively, only the tests link it. It is no part of the installed package.
 add_library(redeliver_playground STATIC EXCLUDE_FROM_ALL)
 compile_as_folder(redeliver_playground requests.cpp trials.cpp)
-compile_cold(redeliver_playground)
+compile_cold(redeliver_playground redeliver_cold_headers)
 target_link_libraries(redeliver_playground PUBLIC redeliver_reports)
 
 if(EMSCRIPTEN)

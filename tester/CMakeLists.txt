@@ -1,5 +1,5 @@
 add_folder_library(tester
-    COLD
+    NO_ENGINE
         campaign/application_data.cpp
         campaign/backlog_plan.cpp
         campaign/baseline.cpp

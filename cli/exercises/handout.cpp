@@ -1,6 +1,7 @@
 #include "cli/exercises/handout.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "cli/exercises/story_check.h"
 #include "reports/text/words.h"

@@ -8,7 +8,7 @@ on:
 permissions:
   contents: read
 env:
-  PACKAGE: ./vendor/redeliver_0.6.0_amd64.deb
+  PACKAGE: ./vendor/redeliver.deb
 
 jobs:
   shard:

@@ -43,7 +43,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: shard
-          image: redeliver:0.6.0
+          image: my-campaign:1
           command:
             - sh
             - -c
@@ -72,7 +72,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: merge
-          image: redeliver:0.6.0
+          image: my-campaign:1
           command: [redeliver, merge, /campaign/shards, --out, /campaign/report]
           volumeMounts:
             - {name: campaign, mountPath: /campaign}

@@ -9,6 +9,7 @@
 #include "scenarios/format/codec.h"
 #include "scenarios/format/reader.h"
 #include "scenarios/format/scenario_fields.h"
+#include "scenarios/format/word_field.h"
 #include "scenarios/json/parse.h"
 #include "scenarios/story/embedded.h"
 #include "sim/ensure.h"

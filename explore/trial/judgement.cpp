@@ -1,6 +1,7 @@
 #include "explore/trial/judgement.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 # No part of the layer `model`: only tester/ and the wire of SQS link it.
 add_folder_library(http
-    COLD
+    NO_ENGINE
         request_reader.cpp
         response.cpp
     USES parts Boost::headers fmt::fmt)

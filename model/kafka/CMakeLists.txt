@@ -41,7 +41,7 @@ add_folder_library(kafka
 
 # No part of the layer `model`: only bridge/ and tester/ link it.
 add_folder_library(kafka_wire
-    COLD
+    NO_ENGINE
         wire/batch.cpp
         wire/bytes.cpp
         wire/cluster_requests.cpp

@@ -11,7 +11,7 @@ add_subdirectory(part)
 
 # No part of the layer `model`: only bridge/ and tester/ link it.
 add_folder_library(rabbitmq_wire
-    COLD
+    NO_ENGINE
         wire/arguments.cpp
         wire/codec.cpp
         wire/definitions.cpp

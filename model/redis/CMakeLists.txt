@@ -47,17 +47,18 @@ add_folder_library(redis
         values/sorted_set.cpp
         values/string_hash.cpp
     COLD
+        part/info.cpp
+        part/orders.cpp
+        part/scripted.cpp
+        part/step_texts.cpp
+        part/tables.cpp
+    NO_ENGINE
         dump/crc64.cpp
         dump/listpack_reader.cpp
         dump/load_stream.cpp
         dump/load_value.cpp
         dump/lzf.cpp
         dump/payload_reader.cpp
-        part/info.cpp
-        part/orders.cpp
-        part/scripted.cpp
-        part/step_texts.cpp
-        part/tables.cpp
         resp/client_answers.cpp
         resp/client_filter.cpp
         resp/command_answers.cpp

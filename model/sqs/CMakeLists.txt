@@ -5,7 +5,7 @@ add_folder_library(sqs_core
 
 # No part of the layer `model`: only bridge/ and tester/ link it.
 add_folder_library(sqs_wire
-    COLD
+    NO_ENGINE
         wire/api_messages.cpp
         wire/api_queues.cpp
         wire/arguments.cpp

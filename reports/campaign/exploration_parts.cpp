@@ -1,6 +1,7 @@
 #include "reports/campaign/exploration_parts.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>

@@ -1,6 +1,7 @@
 #include "reports/campaign/story_lines.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

@@ -1,6 +1,7 @@
 // What to set, and why nothing else: the answer to what was wanted of a sweep.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <ranges>

@@ -1,6 +1,7 @@
 #include "reports/campaign/sweep_lag.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

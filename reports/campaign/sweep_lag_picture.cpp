@@ -2,6 +2,7 @@
 // drain times.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

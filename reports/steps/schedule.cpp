@@ -1,6 +1,7 @@
 #include "reports/steps/schedule.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <vector>

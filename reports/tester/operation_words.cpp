@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "reports/tester/application_words.h"
 #include "reports/text/markup.h"

@@ -5,6 +5,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "reports/tester/application_words.h"
 #include "reports/tester/fault_table.h"

@@ -6,6 +6,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "reports/campaign/overview.h"
 #include "reports/exports/github_text.h"

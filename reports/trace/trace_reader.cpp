@@ -1,6 +1,7 @@
 // A trace from a file of JSON Lines.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,7 @@
 #include "reports/trial/explanation.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <ranges>

@@ -1,6 +1,7 @@
 #include "reports/trial/trial_report.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

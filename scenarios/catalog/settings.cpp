@@ -1,6 +1,7 @@
 #include "scenarios/catalog/settings.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

@@ -7,6 +7,7 @@
 
 #include "scenarios/format/fields.h"
 #include "scenarios/json/value.h"
+#include "sim/distribution.h"
 
 /// What single JSON values stand for, and what to say of those that stand for nothing.
 namespace redeliver::scenarios::json {

@@ -5,6 +5,7 @@
 
 #include "scenarios/format/reader.h"
 #include "scenarios/format/scenario_fields.h"
+#include "scenarios/format/word_field.h"
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
 

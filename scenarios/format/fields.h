@@ -9,9 +9,12 @@
 
 #include "scenarios/json/limits.h"
 #include "scenarios/json/vocabulary.h"
-#include "scenarios/story/words.h"
-#include "sim/distribution.h"
 #include "sim/time.h"
+
+// The tester includes this file, so it includes neither the engine nor a story.
+namespace redeliver::sim {
+struct Distribution;
+}
 
 namespace redeliver::scenarios::json {
 
@@ -70,10 +73,9 @@ public:
     /// A list of 8 hexadecimal digits each.
     virtual void hashes(std::string_view key, std::vector<std::uint32_t>& values) = 0;
 
+    /// Defined in word_field.h, because it needs every enumeration of a story.
     template <class Enum>
-    void word(std::string_view key, Enum& value) {
-        value = static_cast<Enum>(choose(key, static_cast<std::size_t>(value), words_of(value)));
-    }
+    void word(std::string_view key, Enum& value);
     /// The number of a word; `current` for an object without the key.
     virtual std::size_t choose(std::string_view key, std::size_t current, Words words) = 0;
 

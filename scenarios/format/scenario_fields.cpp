@@ -1,6 +1,7 @@
 #include "scenarios/format/scenario_fields.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

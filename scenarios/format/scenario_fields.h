@@ -2,6 +2,7 @@
 
 #include "scenarios/format/cast_names.h"
 #include "scenarios/format/fields.h"
+#include "scenarios/format/word_field.h"
 #include "scenarios/story/case.h"
 #include "scenarios/story/plan.h"
 #include "scenarios/story/scenario.h"

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "scenarios/format/fields.h"
+#include "scenarios/format/word_field.h"
 #include "scenarios/json/value.h"
 
 namespace redeliver::scenarios::json {

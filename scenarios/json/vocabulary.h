@@ -1,10 +1,13 @@
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace redeliver::scenarios::json {
+
+using Words = std::span<const std::string_view>;
 
 /// The words that a text may be, in the order in which to show them.
 class Vocabulary {

@@ -30,6 +30,7 @@ public:
                    Replica replica);
 
     const Tables& tables() const { return sql_->tables(); }
+    using model::DatabaseService::tables;
     SqlCache& sql() { return *sql_; }
     void watch(Watcher watcher) { watcher_ = std::move(watcher); }
 

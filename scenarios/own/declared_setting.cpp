@@ -93,7 +93,8 @@ DeclaredSetting number_setting(std::string_view name, int usual, const About& ab
 DeclaredSetting word_setting(std::string_view name, std::string_view usual,
                              std::initializer_list<std::string_view> words, const About& about) {
     scenarios::Setting setting =
-        described(name, std::string(usual), fmt::format("{}", fmt::join(words, ", ")), about);
+        described(name, std::string(usual),
+                  fmt::format("{}", fmt::join(words.begin(), words.end(), ", ")), about);
     setting.mistakes = about.mistakes;
     setting.words = {words.begin(), words.end()};
     return {.kind = DeclaredSetting::Kind::word, .setting = std::move(setting)};

@@ -1,6 +1,7 @@
 #include "scenarios/pipeline/listing.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "scenarios/json/units.h"
 #include "scenarios/pipeline/pinned_steps.h"

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "scenarios/format/reader.h"
+#include "scenarios/format/word_field.h"
 #include "scenarios/pipeline/design.h"
 
 namespace redeliver::pipeline {

@@ -1,10 +1,8 @@
 #pragma once
 
-#include <span>
-#include <string_view>
-
 #include "model/actor_steps.h"
 #include "properties/checking/property.h"
+#include "scenarios/json/vocabulary.h"
 #include "scenarios/story/policies.h"
 #include "scenarios/story/scenario.h"
 #include "sim/fault.h"
@@ -14,8 +12,6 @@
 /// How JSON spells the enumerations of a scenario: always the enumerator's own name, in the order
 /// of the enumerators, so that a position is the number.
 namespace redeliver::scenarios::json {
-
-using Words = std::span<const std::string_view>;
 
 /// The words of the argument's type; its value does not matter.
 Words words_of(RetryKey);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "tester/campaign/no_injection_point.h"
 #include "tester/campaign/plans.h"

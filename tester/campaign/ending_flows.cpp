@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "scenarios/json/printable.h"
 #include "tester/campaign/ending_evaluator.h"

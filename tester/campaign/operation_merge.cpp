@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "tester/campaign/evidence_gaps.h"
 #include "tester/campaign/shard_merge.h"

@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "tester/compose/addresses.h"
 #include "tester/compose/databases.h"

@@ -4,6 +4,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <boost/uuid/detail/sha1.hpp>
 
 #include "model/sqs/wire/encoding.h"

@@ -285,16 +285,18 @@ StoredRun read_evidence_file(const std::string& path) {
     if (!file) refuse("cannot read it: " + std::generic_category().message(errno));
     std::string text;
     std::array<char, std::size_t{1} << 16U> block{};
-    for (int size = 0; (size = ::gzread(file.get(), block.data(), block.size())) > 0;) {
+    for (;;) {
+        const int size = ::gzread(file.get(), block.data(), block.size());
+        // Since zlib 1.3.2, the next read forgets that the file ended too early.
+        int error = Z_OK;
+        ::gzerror(file.get(), &error);
+        if (error != Z_OK) refuse("the file is cut off or damaged: run redeliver test again");
+        if (size <= 0) return read_evidence(text, path);
         if (text.size() + static_cast<std::size_t>(size) > most_evidence_bytes)
             refuse(fmt::format("found more than {0} MiB after unpacking, allowed are {0} MiB",
                                most_evidence_bytes >> 20U));
         text.append(block.data(), static_cast<std::size_t>(size));
     }
-    int error = Z_OK;
-    ::gzerror(file.get(), &error);
-    if (error != Z_OK) refuse("the file is cut off or damaged: run redeliver test again");
-    return read_evidence(text, path);
 }
 
 }  // namespace redeliver::tester

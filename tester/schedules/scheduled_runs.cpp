@@ -1,6 +1,7 @@
 #include "tester/schedules/scheduled_runs.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <algorithm>
 #include "tester/history/delayed_work.h"
 

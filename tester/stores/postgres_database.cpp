@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include "tester/durations.h"
 
 #include "tester/stores/postgres_server.h"

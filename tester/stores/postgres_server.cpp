@@ -7,6 +7,7 @@
 #include <thread>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include "tester/durations.h"
 
 #include "tester/process/not_testable.h"

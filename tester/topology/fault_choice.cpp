@@ -1,6 +1,7 @@
 #include "tester/topology/fault_choice.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <iterator>

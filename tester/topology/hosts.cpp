@@ -6,6 +6,7 @@
 #include <stdexcept>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "bridge/cryptography.h"
 #include "scenarios/json/nearest.h"

@@ -1,10 +1,8 @@
 add_layer_tests(bridge
-    SOURCES
+    QUICK
         redis_server_test.cpp
         wire.cpp
     USES Threads::Threads)
 
-add_test(NAME Serve.Queues
-    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_serve_queues.py $<TARGET_FILE:redeliver>)
-add_test(NAME Serve.Limits
-    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_serve_limits.py $<TARGET_FILE:redeliver>)
+add_script_test(Serve.Queues quick redeliver test_serve_queues.py)
+add_script_test(Serve.Limits tester redeliver test_serve_limits.py)

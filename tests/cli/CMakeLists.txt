@@ -1,10 +1,19 @@
 add_layer_tests(cli
-    SOURCES
-        claims_test.cpp
+    QUICK
         files_test.cpp
+        first_worker_test.cpp
         help_test.cpp
-        compose_draft_test.cpp
         init_test.cpp
+        pipeline_test.cpp
+        pipeline_verdicts_test.cpp
+        usage_test.cpp
+    TESTER
+        compose_draft_test.cpp
+        sandbox_test.cpp
+        serve_test.cpp
+        workers_test.cpp
+    SIMULATOR
+        claims_test.cpp
         numbers_test.cpp
         output_test.cpp
         own_check_test.cpp
@@ -12,17 +21,9 @@ add_layer_tests(cli
         own_sweep_test.cpp
         pipeline_state_test.cpp
         pipeline_steps_test.cpp
-        pipeline_test.cpp
-        pipeline_verdicts_test.cpp
-        sandbox_test.cpp
-        serve_test.cpp
         sweep_test.cpp
         system_verdicts_test.cpp
         terminal_test.cpp
-        usage_test.cpp
-        workers_test.cpp
-    USES redeliver_fibers redeliver_own nlohmann_json::nlohmann_json
-    SHARED program.cpp
     LONG
         bench_test.cpp
         explain_test.cpp
@@ -35,8 +36,7 @@ add_layer_tests(cli
         replay_test.cpp
         report_test.cpp
         run_test.cpp
-        schema_test.cpp)
-
-# They call the program itself.
-add_dependencies(cli_tests redeliver)
-add_dependencies(cli_long_tests redeliver)
+        schema_test.cpp
+    SHARED program.cpp
+    USES redeliver_fibers redeliver_own nlohmann_json::nlohmann_json
+    RUNS redeliver)

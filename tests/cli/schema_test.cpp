@@ -8,14 +8,11 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <string>
-#include <valijson/adapters/nlohmann_json_adapter.hpp>
-#include <valijson/schema.hpp>
-#include <valijson/schema_parser.hpp>
-#include <valijson/validator.hpp>
 
 #include "scenarios/story/embedded.h"
 #include "tests/cli/program.h"
 #include "tests/source_root.h"
+#include "tests/valijson.h"
 
 namespace redeliver::cli {
 namespace schema_test {

@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "tests/cli/program.h"
+#include "tests/cli/workers_fixture.h"
 #include "tests/source_root.h"
 
 namespace redeliver::cli {
@@ -18,58 +19,6 @@ using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
-
-/// Tries workers with this mistake, or with none, in a folder.
-class WorkersTest : public testing::Test {
-protected:
-    TemporaryFolder folder;
-
-    Call call(const std::string& mistake, std::vector<std::string> options) const {
-        const std::string worker = (house::source_root() / "tests/workers/worker.py").string();
-        std::vector<std::string> words = {"test", "--effects", "cat done.txt"};
-        words.insert(words.end(), options.begin(), options.end());
-        words.insert(words.end(), {"--", "python3", worker, mistake, "{name}", "."});
-        return {.arguments = std::move(words),
-                .environment = {"LC_ALL=C.UTF-8", std::string("PATH=") + std::getenv("PATH")},
-                .folder = folder.path()};
-    }
-    Finished test(const std::string& mistake, std::vector<std::string> options = {}) const {
-        return run_program(call(mistake, std::move(options)));
-    }
-};
-
-TEST_F(WorkersTest, FindsNothingWrongWithRightWorkers) {
-    const Finished finished = test("none", {"--without", "outage", "--verbose"});
-    EXPECT_EQ(finished.exit_code, 0) << finished.err;
-    EXPECT_THAT(finished.out, AllOf(HasSubstr("5 steps, 3 effects"), HasSubstr("41 of 41 tried"),
-                                    Not(HasSubstr("undecided")), Not(HasSubstr(" broke ")),
-                                    HasSubstr("kinds   killed before, killed after,"),
-                                    HasSubstr("passed  XREADGROUP, ")));
-}
-
-TEST_F(WorkersTest, WritesACaseThatShowsTheFindingAgain) {
-    const Finished found = test("no_unique_key", {"--only", "killed-before"});
-    EXPECT_EQ(found.exit_code, 1) << found.err;
-    EXPECT_THAT(found.out, AllOf(HasSubstr("damage     o-1 is processed again"),
-                                 HasSubstr("before it acknowledges"), HasSubstr("5 of 5 times"),
-                                 HasSubstr("broke   XACK, 3 of 3 trials: killed before\n"),
-                                 HasSubstr("redeliver test --case out/twice-o-1.json -- python3")));
-
-    const Finished again = test("no_unique_key", {"--case", "out/twice-o-1.json"});
-    EXPECT_EQ(again.exit_code, 1) << again.err;
-    EXPECT_THAT(again.out, HasSubstr("TWICE"));
-    const Finished repaired = test("none", {"--case", "out/twice-o-1.json"});
-    EXPECT_EQ(repaired.exit_code, 0) << repaired.err;
-
-    // What is typed goes before what the case says.
-    const Finished renamed =
-        test("none", {"--case", "out/twice-o-1.json", "--message", "order=p-{n}"});
-    EXPECT_EQ(renamed.exit_code, 0) << renamed.err;
-    EXPECT_THAT(renamed.out, HasSubstr("producer  p-"));
-    const Finished refused = test("none", {"--case", "out/twice-o-1.json", "--json"});
-    EXPECT_EQ(refused.exit_code, 64);
-    EXPECT_THAT(refused.err, AllOf(HasSubstr("--case"), HasSubstr("--json")));
-}
 
 TEST_F(WorkersTest, MergesAllShardsOfOneRunAndNoOthers) {
     const auto shard = [&](const std::string& mistake, const std::string& part,

@@ -9,7 +9,7 @@ using model::redis::resp::Protocol;
 
 std::string line_of(const Words& words) {
     std::string line;
-    for (const std::string& word : words) line += (line.empty() ? "" : " ") + quoted(word);
+    for (const std::string& word : words) line += (line.empty() ? "" : " ") + quote_word(word);
     return line;
 }
 

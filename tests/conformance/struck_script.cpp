@@ -50,7 +50,7 @@ StruckScript struck_script(std::uint64_t seed) {
 std::string describe(const Script& script, const Difference& difference) {
     std::string request;
     for (const std::string& word : difference.request)
-        request += (request.empty() ? "" : " ") + quoted(word);
+        request += (request.empty() ? "" : " ") + quote_word(word);
     return fmt::format("step {} of {}, connection {}: {}\n  model  {}\n  server {}\n\n{}",
                        difference.step + 1, script.steps.size(), difference.connection, request,
                        readable(difference.modelled), readable(difference.reference),

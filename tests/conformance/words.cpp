@@ -26,7 +26,7 @@ void append_request(const Words& words, std::string& out) {
     }
 }
 
-std::string quoted(std::string_view word) {
+std::string quote_word(std::string_view word) {
     if (!word.empty() && std::all_of(word.begin(), word.end(), is_plain)) return std::string(word);
     std::string text = "\"";
     for (const char c : word) {

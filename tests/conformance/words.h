@@ -13,7 +13,7 @@ using model::redis::resp::Words;
 void append_request(const Words& words, std::string& out);
 
 /// One word as redis-cli reads it back: bare where that is safe, else quoted with escapes.
-std::string quoted(std::string_view word);
+std::string quote_word(std::string_view word);
 
 /// Compares as the server compares the names of commands and options.
 bool equals_ignoring_case(std::string_view one, std::string_view other);

@@ -3,7 +3,7 @@
 //
 // After a change that is meant to change fingerprints, freeze them again with
 //
-//     REDELIVER_FREEZE=1 build/release/explore_tests --gtest_filter='FrozenCases.*'
+//     REDELIVER_FREEZE=1 build/release/explore_quick_tests --gtest_filter='FrozenCases.*'
 //
 // which replays the plan of each file, still demands the expected verdicts, and writes the file
 // with its new hashes.

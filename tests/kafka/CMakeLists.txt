@@ -14,8 +14,8 @@ add_kafka_program(kafka_groups
     model/groups/commands.cpp
     model/groups/main.cpp
     model/groups/scripts.cpp)
-add_test(NAME KafkaScripts.Classic COMMAND kafka_groups classic scripts 1 20)
-add_test(NAME KafkaScripts.Consumer COMMAND kafka_groups consumer scripts 1 20)
+add_command_test(KafkaScripts.Classic models kafka_groups kafka_groups classic scripts 1 20)
+add_command_test(KafkaScripts.Consumer models kafka_groups kafka_groups consumer scripts 1 20)
 
 add_kafka_program(kafka_replication
     model/replication/clients.cpp
@@ -23,5 +23,5 @@ add_kafka_program(kafka_replication
     model/replication/descriptions.cpp
     model/replication/main.cpp
     model/replication/scripts.cpp)
-add_test(NAME KafkaScripts.Replication COMMAND kafka_replication replication scripts 1 20)
-add_test(NAME KafkaScripts.Transactions COMMAND kafka_replication transactions scripts 1 20)
+add_command_test(KafkaScripts.Replication models kafka_replication kafka_replication replication scripts 1 20)
+add_command_test(KafkaScripts.Transactions models kafka_replication kafka_replication transactions scripts 1 20)

@@ -1,7 +1,18 @@
 add_layer_tests(model
-    SOURCES
-        database/autocommit_test.cpp
+    QUICK
         database/conflict_test.cpp
+        database/transaction_test.cpp
+        kafka/classic_group_test.cpp
+        kafka/isr_test.cpp
+        kafka/wire/batch_test.cpp
+        rabbitmq/node_test.cpp
+        redis/claim_test.cpp
+        redis/consumer_group_test.cpp
+        redis/resp/endpoint_test.cpp
+        rocketmq/broker_test.cpp
+        sqs/service_test.cpp
+    MODELS
+        database/autocommit_test.cpp
         database/connection_test.cpp
         database/deadline_test.cpp
         database/hash_index_test.cpp
@@ -15,27 +26,20 @@ add_layer_tests(model
         database/snapshot_test.cpp
         database/sorted_entries_test.cpp
         database/sql_test.cpp
-        database/transaction_test.cpp
         database/value_test.cpp
         kafka/assignors_test.cpp
-        kafka/classic_group_test.cpp
         kafka/consumer_group_test.cpp
         kafka/election_test.cpp
         kafka/group_offsets_test.cpp
         kafka/idempotence_test.cpp
-        kafka/isr_test.cpp
         kafka/log_test.cpp
         kafka/partitioner_test.cpp
         kafka/transactions_test.cpp
-        kafka/wire/batch_test.cpp
         kafka/wire/codec_test.cpp
         kafka/wire/endpoint_test.cpp
-        rabbitmq/node_test.cpp
         redis/arguments_test.cpp
         redis/blocking_test.cpp
         redis/body_test.cpp
-        redis/claim_test.cpp
-        redis/consumer_group_test.cpp
         redis/digest_test.cpp
         redis/entry_id_test.cpp
         redis/flawed_test.cpp
@@ -52,7 +56,6 @@ add_layer_tests(model
         redis/shared_command_test.cpp
         redis/short_cuts_test.cpp
         redis/sorted_set_test.cpp
-        redis/resp/endpoint_test.cpp
         redis/resp/hash_words_test.cpp
         redis/resp/read_command_test.cpp
         redis/resp/request_reader_test.cpp
@@ -69,6 +72,4 @@ add_layer_tests(model
         redis/trim_test.cpp
         redis/versions_test.cpp
         redis/xadd_test.cpp
-        rocketmq/broker_test.cpp
-        sqs/service_test.cpp
     USES kafka_wire rabbitmq_core rocketmq_core sqs_core)

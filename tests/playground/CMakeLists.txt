@@ -1,1 +1,1 @@
-add_layer_tests(playground SOURCES requests_test.cpp)
+add_layer_tests(playground QUICK requests_test.cpp)

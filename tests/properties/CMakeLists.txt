@@ -1,18 +1,19 @@
 add_layer_tests(properties
-    SOURCES
+    QUICK
         dead_letters_and_order_test.cpp
         exactly_one_reply_test.cpp
+        no_run_lost_test.cpp
+        poison_is_isolated_test.cpp
+    MODELS
         jury_test.cpp
         known_runs_test.cpp
         lag_test.cpp
         ledger_test.cpp
-        no_run_lost_test.cpp
         no_user_gives_up_test.cpp
         panel_test.cpp
-        poison_is_isolated_test.cpp
         rare_paths_test.cpp
         reconcile_test.cpp
         run_table_test.cpp
-        story.cpp
         streams_test.cpp
-        work_and_acknowledgement_test.cpp)
+        work_and_acknowledgement_test.cpp
+    SHARED story.cpp)

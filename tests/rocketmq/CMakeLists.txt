@@ -3,6 +3,6 @@ add_executable(rocketmq_scenarios scenarios.cpp)
 target_link_libraries(rocketmq_scenarios PRIVATE redeliver::rocketmq fmt::fmt)
 target_include_directories(rocketmq_scenarios PRIVATE ${PROJECT_SOURCE_DIR})
 target_compile_options(rocketmq_scenarios PRIVATE -O0)
-add_test(NAME RocketMq.RecordedOutcomes
-    COMMAND bash -o pipefail -c [["$0" | diff --unified=0 "$1" -]]
+add_command_test(RocketMq.RecordedOutcomes models rocketmq_scenarios
+    bash -o pipefail -c [["$0" | diff --unified=0 "$1" -]]
         $<TARGET_FILE:rocketmq_scenarios> ${CMAKE_CURRENT_SOURCE_DIR}/outcomes.txt)

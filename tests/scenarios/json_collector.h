@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "scenarios/format/fields.h"
+#include "scenarios/format/word_field.h"
 
 namespace redeliver::scenarios::json {
 

@@ -6,11 +6,6 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <string>
-#include <valijson/adapters/nlohmann_json_adapter.hpp>
-#include <valijson/schema.hpp>
-#include <valijson/schema_parser.hpp>
-#include <valijson/validation_results.hpp>
-#include <valijson/validator.hpp>
 
 #include "properties/chat/rare_paths.h"
 #include "properties/checking/property.h"
@@ -22,6 +17,7 @@
 #include "scenarios/story/node_names.h"
 #include "scenarios/story/system_kind.h"
 #include "tests/scenarios/json_collector.h"
+#include "tests/valijson.h"
 
 namespace redeliver::scenarios {
 namespace json_schema_test {
@@ -169,7 +165,7 @@ TEST(ScenarioSchema, AllowsTheNamesOfTheCodecAndNoOthers) {
 }
 
 TEST(ScenarioSchema, DescribesEveryKindOfFault) {
-    const Json& fault = schema_at("/faults/pinned/*");
+    const Json fault = schema_at("/faults/pinned/*");
     const std::vector<std::string> faults = {
         R"({"at": "1s", "target": "worker-1", "crash": {"of": "machine"}})",
         R"({"operation": "XACK", "subject": "run-1", "occurrence": 2, "drop": {}})",

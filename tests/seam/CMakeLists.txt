@@ -5,32 +5,29 @@ set_target_properties(toy PROPERTIES UNITY_BUILD ON)
 embed_files(toy FUNCTION embedded_toy_stories FOLDER toy/stories FILES
     leader-acknowledges.json
     majority-acknowledges.json)
-add_test(NAME Seam.Toy COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_toy.py $<TARGET_FILE:toy>)
+add_script_test(Seam.Toy simulator toy test_toy.py)
 
 # A server and a topology that `redeliver test` does not know.
 add_subdirectory(toy_server)
 
 foreach(system IN ITEMS Orders Jobs Delays Checkout Shards Streams Campaigns Subjects)
     string(TOLOWER ${system} name)
-    add_test(NAME Seam.${system}
-        COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py $<TARGET_FILE:redeliver>)
+    add_script_test(Seam.${system} quick redeliver test_${name}.py)
 endforeach()
 
 foreach(program IN ITEMS redeliver toy)
-    add_test(NAME Seam.ShellFiles.${program}
-        COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_shell_files.py $<TARGET_FILE:${program}>)
+    add_script_test(Seam.ShellFiles.${program} simulator ${program} test_shell_files.py)
 endforeach()
 
 # Systems that once got wrong verdicts.
 add_executable(wrong_verdicts verdicts/systems.cpp)
 target_link_libraries(wrong_verdicts PRIVATE redeliver::own)
-add_test(NAME Seam.Verdicts
-    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_verdicts.py $<TARGET_FILE:wrong_verdicts>)
+add_script_test(Seam.Verdicts simulator wrong_verdicts test_verdicts.py)
 
 # Systems with a workload: settings with Kafka's names, batches, timers and the delivery promises.
 add_executable(shop shop/shop.cpp)
 target_link_libraries(shop PRIVATE redeliver::own)
-add_test(NAME Seam.Shop COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_shop.py $<TARGET_FILE:shop>)
+add_script_test(Seam.Shop simulator shop test_shop.py)
 foreach(program IN ITEMS toy wrong_verdicts shop)
     target_compile_options(${program} PRIVATE -O0)
 endforeach()
@@ -44,4 +41,4 @@ target_link_libraries(link_without_systems PRIVATE
     -Wl,--whole-archive $<TARGET_FILE:redeliver_reports> $<TARGET_FILE:redeliver_explore>
     $<TARGET_FILE:redeliver_story> -Wl,--no-whole-archive
     redeliver_json redeliver_promises ZLIB::ZLIB Threads::Threads)
-add_test(NAME Seam.LinksWithoutSystems COMMAND link_without_systems)
+add_command_test(Seam.LinksWithoutSystems simulator link_without_systems link_without_systems)

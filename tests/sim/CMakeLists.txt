@@ -1,19 +1,20 @@
 add_layer_tests(sim
-    SOURCES
-        agenda_test.cpp
+    QUICK
         choices_test.cpp
-        clock_test.cpp
         determinism_test.cpp
+        fault_test.cpp
+        process_test.cpp
+        scheduler_test.cpp
+    MODELS
+        agenda_test.cpp
+        clock_test.cpp
         distribution_test.cpp
         disturbance_test.cpp
-        fault_test.cpp
         fiber_test.cpp
         leading_test.cpp
         names_test.cpp
         network_test.cpp
         packed_rows_test.cpp
-        process_test.cpp
         queue_test.cpp
         recorder_test.cpp
-        scheduler_test.cpp
         ticket_test.cpp)

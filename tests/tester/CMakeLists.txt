@@ -1,20 +1,23 @@
 add_layer_tests(tester
-    SOURCES
+    QUICK
+        checks_test.cpp
+        child_test.cpp
+        compose_test.cpp
+        decide_test.cpp
+        endings_test.cpp
+        evidence_test.cpp
+        real_streams_test.cpp
+        time_test.cpp
+    TESTER
         accepted_endings_test.cpp
         campaign_test.cpp
-        child_test.cpp
-        checks_test.cpp
-        compose_test.cpp
         conclude_test.cpp
         database_address_test.cpp
-        decide_test.cpp
         decoding_test.cpp
         effect_order_test.cpp
-        endings_test.cpp
         endings_property_test.cpp
         env_file_test.cpp
         effect_plan_test.cpp
-        evidence_test.cpp
         fault_choice_test.cpp
         flows_test.cpp
         shared_work_test.cpp
@@ -30,7 +33,6 @@ add_layer_tests(tester
         process_runner_test.cpp
         questions_test.cpp
         queue_trial_test.cpp
-        real_streams_test.cpp
         redis_protocol_test.cpp
         row_pairs_test.cpp
         causes_test.cpp
@@ -42,10 +44,10 @@ add_layer_tests(tester
         shards_test.cpp
         source_lines_test.cpp
         statements_test.cpp
-        time_test.cpp
         worker_log_test.cpp
         worker_state_test.cpp
-        ../cli/program.cpp)
+    SHARED ../cli/program.cpp
+    RUNS redeliver)
 
 # It needs database servers, so `./dev judge workers/schemas` runs it, and ctest does not.
 add_executable(store_writes EXCLUDE_FROM_ALL store_writes_test.cpp)

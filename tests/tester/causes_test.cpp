@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "tester/campaign/review.h"
 #include "tester/causes/cause_table.h"

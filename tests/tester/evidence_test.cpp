@@ -1,5 +1,6 @@
 // The file of evidence, the trials that a verdict asks for, and the corpus of real runs.
 
+#include <fmt/ranges.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

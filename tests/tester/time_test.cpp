@@ -179,8 +179,10 @@ TEST_F(StandingClock, RepeatsAnIntervalTimer) {
 }
 
 TEST_F(StandingClock, KeepsAnAlarmAcrossExecButNotAcrossFork) {
+    // The clock runs alarms on a thread, and since 3.12 Python warns of a fork beside any thread.
     start(
-        "import os, signal, sys\nsignal.alarm(60); time.sleep(1)\nif os.fork(): os.wait()\n"
+        "import os, signal, sys, warnings\nwarnings.simplefilter('ignore', DeprecationWarning)\n"
+        "signal.alarm(60); time.sleep(1)\nif os.fork(): os.wait()\n"
         "code = 'import signal; print(signal.alarm(0))'\n"
         "os.execv(sys.executable, [sys.executable, '-c', code])");
     EXPECT_EQ(pass(10s), "0\n50\n");

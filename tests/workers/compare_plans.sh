@@ -10,6 +10,6 @@ build=$(realpath "$1")
 shift
 export REDELIVER_ALL_STEPS_LOG=$build/all-steps
 rm -rf "$REDELIVER_ALL_STEPS_LOG"
-cmake --build "$build" --target tester_tests
+cmake --build "$build" --target tester_quick_tests
 "$(dirname "${BASH_SOURCE[0]}")/verdicts.sh" "$build/redeliver" "$@"
-"$build/tester_tests" --gtest_filter=Corpus.TheSampleHasATrialOfEachCause
+"$build/tester_quick_tests" --gtest_filter=Corpus.TheSampleHasATrialOfEachCause

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <boost/beast/core/detail/base64.hpp>
 #include <boost/uuid/detail/md5.hpp>
 

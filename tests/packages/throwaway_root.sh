@@ -1,0 +1,43 @@
+# shellcheck shell=bash
+# A Debian root that lasts as long as the script that sources this file, and commands that run in it.
+
+clone=$(realpath "${BASH_SOURCE[0]%/*}/../..")
+
+fail() {
+    echo "$0: $*" >&2
+    exit 1
+}
+
+[[ $(id -u) == 0 ]] || fail "run this test as root: it installs packages in a chroot"
+
+# Not in /tmp, which may be mounted without devices.
+mkdir -p "$clone/build/roots"
+work=$(mktemp -d -p "$clone/build/roots")
+trap 'wait; rm -rf --one-file-system "$work"' EXIT
+readonly root=$work/root
+
+# quietly COMMAND...: shows the command's output only if it fails.
+quietly() {
+    "$@" >"$work/log" 2>&1 </dev/null || fail "$* failed:"$'\n'"$(tail -n 40 "$work/log")"
+}
+
+# copy_root NAME MMDEBSTRAP_OPTION...: replaces $root with a copy of build/roots/NAME, which is created once.
+copy_root() {
+    quietly "$clone/packaging/debian_root.sh" "$clone/build/roots/$1" "${@:2}"
+    rm -rf --one-file-system "$root"
+    cp --archive "$clone/build/roots/$1" "$root"
+    cp /etc/hosts /etc/resolv.conf "$root/etc"
+    install --directory --owner=nobody "$root/home/user"
+}
+
+# in_root USER:GROUP COMMAND...: the namespaces remove the mount of /proc and end all processes afterwards.
+# The root is moved over /, because the kernel allows no user namespace in a plain chroot.
+in_root() {
+    # shellcheck disable=SC2016 # The inner shell expands these.
+    unshare --mount --pid --fork --kill-child --mount-proc="$root/proc" \
+        sh -c 'mount --rbind "$0" "$0" && cd "$0" && mount --move . / && exec "$@"' "$root" \
+        env --ignore-environment HOME=/home/user DEBIAN_FRONTEND=noninteractive PATH=/usr/sbin:/usr/bin \
+        chroot --userspec="$1" . env --chdir=/home/user "${@:2}"
+}
+as_root() { in_root root:root "$@"; }
+as_user() { in_root nobody:nogroup "$@"; }
