@@ -1,14 +1,17 @@
 #!/usr/bin/env bash
-# Creates a Debian 12 root folder with mmdebstrap, from the mirror that apt uses on this machine.
+# Creates a Debian root folder with mmdebstrap, from the mirror that apt uses on this machine.
 # Does nothing if FOLDER was already created with the same options.
 #
-#   packaging/debian_root.sh FOLDER [MMDEBSTRAP_OPTION...]
+#   [DEBIAN_RELEASE=NAME] packaging/debian_root.sh FOLDER [MMDEBSTRAP_OPTION...]
+#
+# The default release is bookworm (Debian 12).
 set -euo pipefail
 [[ $# -gt 0 ]] || { echo "usage: $0 FOLDER [MMDEBSTRAP_OPTION...]" >&2; exit 64; }
 folder=$1
 shift
+release=${DEBIAN_RELEASE:-bookworm}
 stamp=$folder.options
-if [[ -d $folder && -e $stamp && $(<"$stamp") == "$*" ]]; then exit 0; fi
+if [[ -d $folder && -e $stamp && $(<"$stamp") == "$release $*" ]]; then exit 0; fi
 
 mirror() {
     # shellcheck disable=SC2016 # apt expands the field.
@@ -23,5 +26,5 @@ mkdir -p "$(dirname "$folder")"
 isolated=()
 [[ $(id -u) != 0 ]] || isolated=(unshare --mount)
 # The folder is a cache, so dpkg need not flush each file to disk.
-"${isolated[@]}" mmdebstrap --dpkgopt=force-unsafe-io "$@" bookworm "$folder" "deb $(mirror) bookworm main"
-echo "$*" >"$stamp"
+"${isolated[@]}" mmdebstrap --dpkgopt=force-unsafe-io "$@" "$release" "$folder" "deb $(mirror) $release main"
+echo "$release $*" >"$stamp"

@@ -2,11 +2,9 @@
 # Builds the fuzzers in build/fuzzers, and runs them. They link the release build, which `./dev run` sets up.
 #
 #   tests/fuzz/run.sh [--seconds N] [--jobs N] [TARGET...]
-#   tests/fuzz/run.sh --configure
 #
 # Without --seconds, each target tries a fixed list of inputs, so the result does not depend on luck. With it,
 # each target runs that long with a new random seed, and continues from the inputs that earlier runs kept.
-# --configure only installs the compiler and sets up the build, so that CI can run Ninja beside other stages.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 readonly here=tests/fuzz build=build/fuzzers redeliver=build/release/redeliver
@@ -22,7 +20,7 @@ usage() {
     exit 64
 }
 
-seconds='' jobs=$(nproc) configure_only=false targets=()
+seconds='' jobs=$(nproc) targets=()
 while [[ $# -gt 0 ]]; do
     case $1 in
     --seconds | --jobs)
@@ -30,9 +28,8 @@ while [[ $# -gt 0 ]]; do
         if [[ $1 == --jobs ]]; then jobs=$2; else seconds=$2; fi
         shift
         ;;
-    --configure) configure_only=true ;;
     *)
-        [[ $1 && -n ${runs[$1]-} ]] || usage "'$1' is not --seconds, --jobs, --configure or one of the targets: ${all[*]}"
+        [[ $1 && -n ${runs[$1]-} ]] || usage "'$1' is not --seconds, --jobs or one of the targets: ${all[*]}"
         [[ " ${targets[*]} " == *" $1 "* ]] || targets+=("$1")
         ;;
     esac
@@ -121,9 +118,8 @@ mkdir -p "$build/findings"
     # Libraries that were compiled with older headers would crash the fuzzers.
     ninja -C build/release -j "$jobs" redeliver &&
         { [[ -e $build/build.ninja ]] || cmake -S "$here" -B "$build" -G Ninja -DCMAKE_CXX_COMPILER=clang++-16; } &&
-        { $configure_only || ninja -C "$build" -j "$jobs"; }
+        ninja -C "$build" -j "$jobs"
 } >"$build/build.log" 2>&1 || { cat "$build/build.log" >&2 && exit 1; }
-if $configure_only; then exit; fi
 write_traces
 
 printf '%-12s %10s %10s %7s %6s\n' target inputs accepted edges 'CPU s'

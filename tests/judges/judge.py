@@ -1,4 +1,4 @@
-"""Runs parts of the slow suites in parts.toml, and records each pass in tests/judged.txt.
+"""Runs parts of the slow suites in parts.toml, and records each result in tests/judged.txt.
 
 With --changed or --within, each chosen suite that does not run whole also runs its short form.
 """
@@ -12,11 +12,10 @@ import sys
 import textwrap
 import time
 from collections import defaultdict
-from datetime import UTC, datetime
 from pathlib import Path
 from typing import NoReturn
 
-from parts import TABLE, Files, Part, Pass, TableError, read_record, read_table, update_record
+from parts import TABLE, Files, Part, TableError, read_record, read_table, update_record
 
 EXIT_USAGE = 64
 EXIT_SKIPPED = 77  # As in Automake and CTest.
@@ -34,6 +33,7 @@ def make_parser() -> Parser:
     add("names", nargs="*", metavar="SUITE[/PART]", help="default: all suites")
     add("--changed", action="store_true", help="run only stale parts, the oldest first")
     add("--within", type=int, metavar="MINUTES", help="run as many parts as fit, the oldest first")
+    add("--short-within", type=int, metavar="MINUTES", help="run only as many short forms as fit")
     add("--reliable", action="store_true", help="leave out parts that have not passed or can fail by chance")
     add("--list", action="store_true", help="print the state of each part, and run nothing")
     add("--plan", action="store_true", help="print the parts that would run, and run nothing")
@@ -60,10 +60,12 @@ class Run:
         self.outcomes: dict[str, list[str]] = defaultdict(list)
 
     def is_fresh(self, part: Part) -> bool:
-        return part.name in self.record and self.record[part.name].hash == self.hashes.get(part.name)
+        return bool(self.last_pass(part)) and self.record[part.name].hash == self.hashes.get(part.name)
 
     def last_pass(self, part: Part) -> str:
-        return self.record[part.name].time if part.name in self.record else ""
+        """Returns the time of the part's last run, or nothing unless that run passed."""
+        result = self.record.get(part.name)
+        return result.time if result and result.passed else ""
 
     def is_reliable(self, part: Part) -> bool:
         return part.reliable and all(self.table.needs[name].reliable for name in part.needs)
@@ -84,9 +86,12 @@ class Run:
         if self.options.changed or self.options.within is not None:
             parts = [part for part in parts if self.is_due(part)]
             parts.sort(key=lambda part: (self.is_fresh(part), self.last_pass(part)))
+        return self.fitting(parts, self.minutes)
+
+    def fitting(self, parts: list[Part], left: float) -> list[Part]:
+        """Returns those of the parts that fit into the minutes, by their estimates and in their order."""
         chosen = []
         paid: set[str] = set()
-        left = self.minutes
         for part in parts:
             if (minutes := self.estimate(part, paid)) <= left:
                 chosen.append(part)
@@ -97,16 +102,21 @@ class Run:
     def choose_short_forms(self, long_parts: list[Part]) -> list[Part]:
         """Returns the short forms that were asked for by name, or that stand in for parts that do not run."""
         options = self.options
-        incomplete = set()
+        # A suite without long parts consists of its short form.
+        incomplete = {part.suite for part in self.selected}
+        incomplete -= {part.suite for part in self.table.parts if not part.short}
         if options.changed or options.reliable or options.within is not None:
-            incomplete = {part.suite for part in self.selected if not part.short and part not in long_parts}
-        return [
+            incomplete |= {part.suite for part in self.selected if not part.short and part not in long_parts}
+        due = [
             part
             for part in self.selected
             if part.short
             and (part.suite in incomplete or part.name in options.names)
             and not (options.changed and self.is_fresh(part))
         ]
+        chosen = self.fitting(due, math.inf if options.short_within is None else options.short_within)
+        self.outcomes["no time"] = [part.name for part in due if part not in chosen]
+        return chosen
 
     def print_list(self) -> None:
         width = max(len(part.name) for part in self.selected)
@@ -114,10 +124,12 @@ class Run:
         for part in self.selected:
             state = "fresh" if self.is_fresh(part) else "stale" if part.inputs else "always"
             date = self.last_pass(part)[:10] or ("never" if part.inputs else "")
-            minutes = "" if part.short else f"{part.minutes:7g}  {self.estimate(part, set()):11g}"
+            minutes = f"{part.minutes:7g}  {self.estimate(part, set()):11g}"
             note = "" if part.short or self.is_reliable(part) else "not reliable"
             if part.release and not part.short:
                 note = "only for a release"
+            if (result := self.record.get(part.name)) and result.remark:
+                note = f"{note}; {result.remark}".removeprefix("; ")
             say(f"{part.name:{width}}  {state:6}  {date:10}  {minutes}  {note}".rstrip())
 
     def call(self, *command: str) -> int:
@@ -142,18 +154,15 @@ class Run:
         outcome = {0: "passed", EXIT_SKIPPED: "skipped"}.get(code, "failed")
         self.outcomes[outcome].append(part.name)
         say(f"--- {part.name} {outcome} after {seconds:.0f} s")
-        if part.inputs and outcome == "failed":
-            update_record(self.root, part.name, None)
-        elif part.inputs and outcome == "passed":
-            self.record_pass(part)
+        if part.inputs and outcome != "skipped":
+            self.record_result(part, passed=outcome == "passed")
         return seconds / 60
 
-    def record_pass(self, part: Part) -> None:
+    def record_result(self, part: Part, *, passed: bool) -> None:
         if Files(self.root, self.table).hash_of(part) != self.hashes[part.name]:
             say(f"--- {part.name} is not recorded, because its files changed during the run")
             return
-        now = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-        update_record(self.root, part.name, Pass(self.hashes[part.name], now))
+        update_record(self.root, part.name, self.hashes[part.name], passed=passed)
 
     def run_all(self) -> None:
         started = []
@@ -174,6 +183,8 @@ class Run:
         lists = {title: self.outcomes[title] for title in ("passed", "failed", "skipped")}
         lists["still stale"] = [part.name for part in stale if self.is_due(part)]
         lists["due for a release"] = [part.name for part in stale if not self.is_due(part)]
+        if self.options.short_within is not None:
+            lists["short forms that did not fit"] = self.outcomes["no time"]
         say("")
         for title, names in lists.items():
             line = f"{title}: {' '.join(names) or 'none'}"
@@ -183,8 +194,9 @@ class Run:
 def main(root: Path) -> int:
     parser = make_parser()
     options = parser.parse_intermixed_args()
-    if options.within is not None and options.within < 0:
-        parser.error("--within needs a number of minutes that is not negative")
+    for flag, minutes in (("--within", options.within), ("--short-within", options.short_within)):
+        if minutes is not None and minutes < 0:
+            parser.error(f"{flag} needs a number of minutes that is not negative")
     run = Run(root, options)
     suites = dict.fromkeys(part.suite for part in run.table.parts)
     for name in options.names:

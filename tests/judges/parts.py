@@ -1,18 +1,21 @@
-"""Reads the table of parts, hashes what each part depends on, and keeps the record of passes."""
+"""Reads the table of parts, hashes what each part depends on, and keeps the record of results."""
 
 from __future__ import annotations
 
 import fcntl
 import hashlib
 import os
+import re
 import subprocess
 import tomllib
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from fnmatch import fnmatchcase
 from pathlib import Path
 
 TABLE = "tests/judges/parts.toml"
 RECORD = "tests/judged.txt"
+SOURCE_LIST = re.compile(r"(?!tests/|examples/).+/CMakeLists\.txt$")
 
 
 class TableError(Exception):
@@ -71,8 +74,8 @@ def read_table(root: Path) -> Table:
                 part = Part(name=f"{suite}/{name}", short=short, **fields)
             except TypeError as error:
                 raise TableError(f"{suite}/{name}: {error}") from error
-            if not short and not (part.minutes and part.inputs):
-                raise TableError(f"{part.name} must have minutes and inputs")
+            if not part.minutes or not (short or part.inputs):
+                raise TableError(f"{part.name} must have minutes, and inputs unless it is a short form")
             if unknown := set(part.needs) - needs.keys():
                 raise TableError(f"{part.name} needs {', '.join(sorted(unknown))}, which is not in [needs]")
             parts.append(part)
@@ -99,6 +102,9 @@ class Files:
                 found = {pattern} if self.read(pattern) else set()
             else:
                 found = {path for path in self.paths if fnmatchcase(f"{path}/", f"{pattern}/*")}
+                # Otherwise a new file in one subfolder would make the parts of all others stale.
+                if not pattern.endswith("CMakeLists.txt"):
+                    found = {path for path in found if not SOURCE_LIST.match(path)}
             # Otherwise a renamed folder would silently drop out of the hash.
             if not found:
                 raise TableError(f"'{pattern}' matches no file")
@@ -133,30 +139,49 @@ class Files:
 
 
 @dataclass(frozen=True)
-class Pass:
+class Result:
+    """The last run of a part."""
+
     hash: str
     time: str  # ISO 8601 in UTC, so that it sorts as text.
+    passed: bool = True
+    failures: int = 0  # Of all runs with this hash.
+
+    @property
+    def remark(self) -> str:
+        times = "once" if self.failures == 1 else f"{self.failures} times"
+        if not self.passed:
+            return f"failed {times}"
+        return f"passed after it failed {times}" if self.failures else ""
 
 
-def read_record(root: Path) -> dict[str, Pass]:
+LINE = re.compile(r"^(\S+) (\S+) (\S+)(?: (passed after it )?failed (?:(once)|(\d+) times))?$", re.MULTILINE)
+
+
+def read_record(root: Path) -> dict[str, Result]:
     path = root / RECORD
-    rows = [line.split() for line in path.read_text().splitlines()] if path.exists() else []
-    return {row[0]: Pass(row[1], row[2]) for row in rows if len(row) == 3}
+    record = {}
+    for name, digest, time, passed, once, times in LINE.findall(path.read_text() if path.exists() else ""):
+        failures = 1 if once else int(times or 0)
+        record[name] = Result(digest, time, bool(passed) or not failures, failures)
+    return record
 
 
-def update_record(root: Path, name: str, passed: Pass | None) -> None:
-    """Sets or removes the line of one part. Other runs may do the same at the same time."""
+def update_record(root: Path, name: str, digest: str, *, passed: bool) -> None:
+    """Sets the line of one part. Other runs may do the same at the same time."""
     path = root / RECORD
     # The file is replaced, so the lock is on its folder.
     lock = os.open(path.parent, os.O_RDONLY)
     try:
         fcntl.flock(lock, fcntl.LOCK_EX)
         record = read_record(root)
-        record.pop(name, None)
-        if passed:
-            record[name] = passed
+        # Otherwise a part that fails by chance could be repeated until the file shows a clean pass.
+        earlier = record[name].failures if name in record and record[name].hash == digest else 0
+        now = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+        record[name] = Result(digest, now, passed, earlier + (not passed))
+        lines = (f"{key} {each.hash} {each.time} {each.remark}" for key, each in sorted(record.items()))
         new = path.with_suffix(".new")
-        new.write_text("".join(f"{key} {each.hash} {each.time}\n" for key, each in sorted(record.items())))
+        new.write_text("".join(f"{line.rstrip()}\n" for line in lines))
         new.replace(path)
     finally:
         os.close(lock)

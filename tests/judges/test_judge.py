@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import functools
 import re
 import shlex
 import subprocess
@@ -16,6 +17,7 @@ from unittests import matches
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
+in_a_clone = unittest.skipUnless((ROOT / ".git").exists(), "only a clone can list its files")
 
 # Each command of the small table runs the file of its name in bin/, if a test has written one.
 SMALL_TABLE = """
@@ -82,7 +84,15 @@ class Driver(unittest.TestCase):
         self.assertEqual(self.fresh(), "a/two b/one b/two")
 
     def test_bad_usage_runs_nothing(self) -> None:
-        for arguments in ("c", "a a/four", "--within", "--within x", "--within -1", "--chang"):
+        for arguments in (
+            "c",
+            "a a/four",
+            "--within",
+            "--within x",
+            "--within -1",
+            "--short-within -1",
+            "--chang",
+        ):
             self.assertEqual(self.ran(arguments, 64), "")
 
     def test_never_passed_parts_come_first_and_then_the_oldest(self) -> None:
@@ -115,7 +125,39 @@ class Driver(unittest.TestCase):
         self.write("src/b.txt", "second")
         self.assertEqual(self.ran("--changed --within 0"), "a/short b/short")
 
-    def test_failures_and_skips_are_named_and_not_recorded(self) -> None:
+    def test_short_forms_that_do_not_fit_are_named(self) -> None:
+        self.assertEqual(self.ran("--changed --within 0 --short-within 1"), "b/short")
+        self.assertIn("short forms that did not fit: a/short\n", self.output)
+        self.write("src/b.txt", "second")
+        self.assertEqual(self.ran("--changed --within 0 --short-within 2"), "a/short")
+        self.assertEqual(self.ran("--changed --within 0 --short-within 3"), "a/short b/short")
+
+    def test_a_suite_without_long_parts_runs_its_short_form(self) -> None:
+        only_short = '[suites.c.short]\nrun = "./step c/short"\nminutes = 1\ninputs = ["src/b.txt"]\n'
+        self.write(TABLE, SMALL_TABLE + only_short)
+        self.assertEqual(self.ran("c"), "c/short")
+        self.assertEqual(self.ran("c"), "c/short")
+        self.assertEqual(self.ran("--changed --within 0"), "a/short b/short")
+
+    def test_the_record_shows_failures_until_the_inputs_change(self) -> None:
+        for script, source, code, remark in (
+            ("exit 1", "first", 1, " failed once"),
+            ("true", "first", 0, " passed after it failed once"),
+            ("exit 1", "first", 1, " failed 2 times"),
+            ("true", "first", 0, " passed after it failed 2 times"),
+            ("true", "first", 0, " passed after it failed 2 times"),
+            ("true", "second", 0, ""),
+            ("exit 1", "second", 1, " failed once"),
+            ("true", "third", 0, ""),
+        ):
+            self.write("bin/a/two", script)
+            self.write("src/b.txt", source)
+            self.ran("a/two", code)
+            self.assertRegex((self.root / RECORD).read_text(), rf"\Aa/two \w+ \S+Z{remark}\n\Z")
+            self.assertEqual(self.fresh(), "" if code else "a/two")
+            self.assertRegex(self.output, rf"\na/two .*\d *{remark}\n")
+
+    def test_failures_and_skips_are_named_and_stay_stale(self) -> None:
         self.ran("a/one")
         self.write("bin/a/one", "exit 3")
         self.write("bin/a/two", "exit 77")
@@ -123,7 +165,7 @@ class Driver(unittest.TestCase):
         self.assertIn(
             "passed: a/three\nfailed: a/one\nskipped: a/two\nstill stale: a/one a/two\n", self.output
         )
-        self.assertEqual(list(read_record(self.root)), ["a/three"])
+        self.assertEqual(self.fresh(), "a/three")
         self.assertEqual(self.ran("a/two"), "a/two")
 
     def test_a_failed_build_fails_only_the_parts_that_need_it(self) -> None:
@@ -136,6 +178,7 @@ class Driver(unittest.TestCase):
         for name, text, still_fresh in (
             ("src/x/wire/a.txt", "second", "a/one a/three b/one b/two"),
             ("src/x/core/new.txt", "", "b/one b/two"),
+            ("src/x/CMakeLists.txt", "", everything),
             ("page.md", PAGE.format("other title", "numbers"), everything),
             ("page.md", PAGE.format("other title", "other numbers"), "a/one a/three b/one b/two"),
             (TABLE, SMALL_TABLE.replace("step b/two", "step b/two more"), "a/one a/two a/three b/one"),
@@ -156,7 +199,7 @@ class Driver(unittest.TestCase):
 
     def test_runs_at_the_same_time_keep_each_others_records(self) -> None:
         code = "import parts, pathlib, sys\nfor n in range(50): parts.update_record("
-        code += "pathlib.Path(sys.argv[1]), f'{sys.argv[2]}/{n}', parts.Pass('0', '0'))"
+        code += "pathlib.Path(sys.argv[1]), f'{sys.argv[2]}/{n}', '0', passed=True)"
         runs = [subprocess.Popen([sys.executable, "-Bc", code, self.root, name], cwd=HERE) for name in "abcd"]
         self.assertEqual([run.wait() for run in runs], [0] * 4)
         self.assertEqual(len(read_record(self.root)), 200)
@@ -175,6 +218,11 @@ class Driver(unittest.TestCase):
             self.assertEqual(subprocess.run(command, capture_output=True, check=False).returncode, code)
 
 
+@functools.cache
+def real_files() -> Files:
+    return Files(ROOT, read_table(ROOT))
+
+
 class RealTable(unittest.TestCase):
     table = read_table(ROOT)
 
@@ -186,30 +234,85 @@ class RealTable(unittest.TestCase):
     def test_every_record_belongs_to_a_part(self) -> None:
         self.assertEqual(read_record(ROOT).keys() - {part.name for part in self.table.parts}, set())
 
-    @unittest.skipUnless((ROOT / ".git").exists(), "only a clone can list its files")
+    @in_a_clone
     def test_every_part_depends_on_the_scripts_and_tests_that_it_runs(self) -> None:
-        files = Files(ROOT, self.table)
+        files = real_files()
         for part in self.table.parts:
             if part.inputs:
                 named = set(re.findall(r"tests/[\w/]+\.(?:sh|py)", part.run))
                 named |= {f"tests/workers/{name}.py" for name in re.findall(r"[ '](test_\w+)", part.run)}
                 self.assertEqual(named - files.expand(*part.inputs), set(), part.name)
 
-    @unittest.skipUnless((ROOT / ".git").exists(), "only a clone can list its files")
+    @in_a_clone
     def test_the_kafka_scripts_depend_on_every_header_that_they_include(self) -> None:
-        inputs = Files(ROOT, self.table).expand("@kafka-scripts", "tests/kafka/model")
+        inputs = real_files().expand("@kafka-scripts", "tests/kafka/model")
         text = "".join((ROOT / name).read_text() for name in inputs)
         self.assertEqual(set(re.findall(r'^#include "(.+)"', text, re.MULTILINE)) - inputs, set())
 
-    @unittest.skipUnless((ROOT / ".git").exists(), "only a clone can list its files")
+    @in_a_clone
     def test_a_local_change_needs_some_parts_and_at_most_half_an_hour(self) -> None:
-        files = Files(ROOT, self.table)
-        inputs = {part: files.expand(*part.inputs) for part in self.table.parts if not part.release}
-        for name in files.expand("tester/stores", "tester/servers", "reports", "@systems"):
+        files = real_files()
+        inputs = {
+            part: files.expand(*part.inputs) for part in self.table.parts if not (part.release or part.short)
+        }
+        for name in files.expand("tester/stores", "tester/servers", "reports", "@systems", "@compose"):
             minutes = sum(part.minutes for part in inputs if name in inputs[part])
             self.assertTrue(0 < minutes <= 30, f"{name} needs {minutes} minutes")
         suites = {part.suite for part in inputs if "sim/network.cpp" in inputs[part]}
         self.assertEqual(suites & {"workers", "backend", "advice"}, {"advice"})
+
+    def stale_after(self, name: str) -> set[str]:
+        """Returns the parts that an edit of the file makes stale."""
+        files = real_files()
+        self.assertIn(name, files.paths)
+        return {part.name for part in self.table.parts if name in files.expand(*part.inputs)}
+
+    @in_a_clone
+    def test_an_edit_makes_the_parts_stale_that_exist_to_test_it(self) -> None:
+        for name, parts in {
+            "tester/servers/namers.cpp": {"flows", "services"},
+            "scenarios/json/parse.cpp": {"flows", "verdicts"},
+            "tester/compose/container.cpp": {"manual"},
+            "tester/servers/postgres_proxy.cpp": {"databases", "sandbox"},
+            "tester/servers/server_clock.cpp": {"clock"},
+            "tester/schedules/series.cpp": {"recurring"},
+            "tester/process/go_clock.cpp": {"asynq"},
+            "cli/review_dialog.cpp": {"questions"},
+            "reports/tester/race_words.cpp": {"races"},
+        }.items():
+            self.assertEqual({f"workers/{part}" for part in parts} - self.stale_after(name), set(), name)
+
+    @in_a_clone
+    def test_an_edit_leaves_the_other_parts_fresh(self) -> None:
+        releases = {part.name for part in self.table.parts if part.release}
+        unit_tests = {part.name for part in self.table.parts if part.suite == "tests"}
+        for name, parts in {
+            "tester/compose/container.cpp": {"workers/manual", "tests/short-tester"},
+            "tester/CMakeLists.txt": set(),
+            "CMakeLists.txt": {"compilers/clang", *unit_tests},
+        }.items():
+            self.assertEqual(self.stale_after(name) - releases, parts, name)
+
+    @in_a_clone
+    def test_a_new_version_makes_only_the_packages_stale(self) -> None:
+        version = re.escape((ROOT / "cmake/version.txt").read_text().strip())
+        command = ["git", "grep", "-lP", rf"^{version}$|VERSION {version}|redeliver[-_: ]{version}"]
+        names = subprocess.check_output([*command, "--", ":!tests/released"], cwd=ROOT, text=True).split()
+        self.assertEqual(
+            {part.partition("/")[0] for name in names for part in self.stale_after(name)}, {"packages"}
+        )
+
+    @in_a_clone
+    def test_every_source_is_an_input_of_a_short_form(self) -> None:
+        files = real_files()
+        inputs = [files.expand(*part.inputs) for part in self.table.parts if part.short]
+        self.assertEqual(files.expand("@program", "!*/CMakeLists.txt").difference(*inputs), set())
+
+    @in_a_clone
+    def test_every_source_of_the_tester_is_an_input_of_a_long_part(self) -> None:
+        files = real_files()
+        inputs = [files.expand(*part.inputs) for part in self.table.parts if not (part.short or part.release)]
+        self.assertEqual(files.expand("@tester-side").difference(*inputs), set())
 
     def test_every_worker_test_is_in_a_long_part(self) -> None:
         left = {

@@ -5,7 +5,7 @@
 
 Reading headers takes most of the time, so the files of a folder are read as one, as the build does, and
 only what is found in FILEs counts. A folder that passed is left out until something that it includes
-changes: the folder PASSED remembers.
+changes. The file PASSED has their hashes. Commit it, so that CI reads only the folders that you have not.
 """
 
 from __future__ import annotations
@@ -38,15 +38,15 @@ def read_by(files: list[Path]) -> list[Path]:
     return sorted(seen)
 
 
-def judge(clang_tidy: str, passed: Path, files: list[Path]) -> str:
-    """What is wrong with the files of a folder; empty when nothing is."""
-    known = hashlib.sha256(repr((clang_tidy, COMPILE, files)).encode())
+def hash_of(files: list[Path]) -> str:
+    known = hashlib.sha256(repr((COMPILE, list(map(str, files)))).encode())
     for file in [Path(".clang-tidy"), Path("tests/lint/requirements.txt"), *read_by(files)]:
         known.update(file.read_bytes())
-    stamp = passed / known.hexdigest()
-    if stamp.exists():
-        return ""
+    return known.hexdigest()[:16]
 
+
+def judge(clang_tidy: str, files: list[Path]) -> str:
+    """What is wrong with the files of a folder; empty when nothing is."""
     with tempfile.NamedTemporaryFile("w", suffix=".cpp") as room:
         room.writelines(f'#include "{file}"\n' for file in files)
         room.flush()
@@ -58,23 +58,25 @@ def judge(clang_tidy: str, passed: Path, files: list[Path]) -> str:
             check=False,
             encoding="utf-8",
         )
-    if done.returncode:
-        return done.stdout or done.stderr
-    stamp.touch()
-    return ""
+    return (
+        (done.stdout or done.stderr or f"clang-tidy failed on {files[0].parent}\n") if done.returncode else ""
+    )
 
 
 def main() -> int:
     clang_tidy, passed, *names = sys.argv[1:]
-    Path(passed).mkdir(parents=True, exist_ok=True)
     rooms: dict[Path, list[Path]] = defaultdict(list)
     for name in names:
         rooms[Path(name).parent].append(Path(name))
     jobs = int(os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL") or os.cpu_count() or 1)
+    lines = {room: f"{room} {hash_of(files)}\n" for room, files in sorted(rooms.items())}
+    recorded = Path(passed).read_text().splitlines(keepends=True)
+    stale = [room for room, line in lines.items() if line not in recorded]
     with ThreadPoolExecutor(jobs) as pool:
-        found = list(pool.map(lambda files: judge(clang_tidy, Path(passed), files), rooms.values()))
-    print("".join(found), end="")
-    return int(any(found))
+        found = dict(zip(stale, pool.map(lambda room: judge(clang_tidy, rooms[room]), stale), strict=True))
+    Path(passed).write_text("".join(line for room, line in lines.items() if not found.get(room)))
+    print("".join(found.values()), end="")
+    return int(any(found.values()))
 
 
 if __name__ == "__main__":
