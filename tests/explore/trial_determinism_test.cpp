@@ -73,29 +73,18 @@ TEST(TrialDeterminism, GivesOneFingerprintAtEveryLevelAndInEveryRunner) {
         EXPECT_EQ(runner.run(eventful.scenario, eventful.plan, 7, level).fingerprint, fingerprint);
 }
 
-TEST(TrialDeterminism, GivesTheSameForEveryStoryTwice) {
-    TrialRunner one;
-    TrialRunner other;
-    for (const Scenario& story : all_stories()) {
-        if (story.name == "long") continue;
-        const TrialResult first = one.run(story, plan_of(one, story, 3), 3, Level::everything);
-        const TrialResult second = other.run(story, plan_of(other, story, 3), 3, Level::ledger);
-        EXPECT_EQ(first.fingerprint, second.fingerprint) << story.name;
-        EXPECT_EQ(first.behaviour, second.behaviour) << story.name;
-        EXPECT_EQ(first.end, second.end) << story.name;
-    }
-}
-
-TEST(TrialDeterminism, DoesNotDependOnWhenRowsArePacked) {
+TEST(TrialDeterminism, DoesNotDependOnTheLevelOrOnWhenRowsArePacked) {
     for (const Scenario& story : all_stories()) {
         if (story.name == "long" || story.name.starts_with("peak")) continue;
         TrialRunner runner;
         const Plan plan = plan_of(runner, story, 3);
-        const TrialResult usual = runner.run(story, plan, 3, Level::ledger);
+        const TrialResult usual = runner.run(story, plan, 3, Level::everything);
         sim::PackedRows::packs_always = true;
         const TrialResult packed = TrialRunner().run(story, plan, 3, Level::ledger);
         sim::PackedRows::packs_always = false;
         EXPECT_EQ(packed.fingerprint, usual.fingerprint) << story.name;
+        EXPECT_EQ(packed.behaviour, usual.behaviour) << story.name;
+        EXPECT_EQ(packed.end, usual.end) << story.name;
         for (std::size_t i = 0; i < usual.verdicts.size(); ++i)
             EXPECT_EQ(packed.verdicts[i].verdict.holds, usual.verdicts[i].verdict.holds)
                 << story.name;
