@@ -15,6 +15,7 @@ from pathlib import Path
 
 TABLE = "tests/judges/parts.toml"
 RECORD = "tests/judged.txt"
+WORKERS = "tests/workers"
 SOURCE_LIST = re.compile(r"(?!tests/|examples/).+/CMakeLists\.txt$")
 
 
@@ -120,6 +121,25 @@ class Files:
                 found |= self.matching(pattern)
         return found
 
+    def workers_named_in(self, text: str) -> set[str]:
+        """Returns the files directly in WORKERS that a script starts, reads or imports."""
+        names = {name for name in re.findall(r"\w+\.\w+", text) if not name.startswith("test_")}
+        names |= {f"{name}.py" for name in re.findall(r"^\s*(?:from|import) (\w+)", text, re.MULTILINE)}
+        return {f"{WORKERS}/{name}" for name in names} & self.paths
+
+    def inputs_of(self, part: Part) -> set[str]:
+        """Returns the part's inputs, with the files in WORKERS that it uses, however indirectly."""
+        found = self.expand(*part.inputs)
+        if WORKERS in part.run:
+            found |= self.workers_named_in(part.run)
+            found |= {f"{WORKERS}/{name}.py" for name in re.findall(r"\btest_\w+", part.run)} & self.paths
+        waiting = [name for name in found if name.startswith(WORKERS) and name.endswith((".py", ".sh"))]
+        while waiting:
+            more = self.workers_named_in(self.read(waiting.pop()).decode()) - found
+            found |= more
+            waiting += more
+        return found
+
     def read(self, name: str) -> bytes:
         """Returns a file, or for PAGE#SECTION the section that tests/results/section.py maintains."""
         if name in self.paths:
@@ -130,7 +150,7 @@ class Files:
         return rest.partition(f"<!-- {section}: end -->".encode())[0]
 
     def hash_of(self, part: Part) -> str:
-        names = sorted(self.expand(*part.inputs))
+        names = sorted(self.inputs_of(part))
         for name in names:
             if name not in self.digests:
                 self.digests[name] = hashlib.sha256(self.read(name)).hexdigest()

@@ -241,7 +241,7 @@ class RealTable(unittest.TestCase):
             if part.inputs:
                 named = set(re.findall(r"tests/[\w/]+\.(?:sh|py)", part.run))
                 named |= {f"tests/workers/{name}.py" for name in re.findall(r"[ '](test_\w+)", part.run)}
-                self.assertEqual(named - files.expand(*part.inputs), set(), part.name)
+                self.assertEqual(named - files.inputs_of(part), set(), part.name)
 
     @in_a_clone
     def test_the_kafka_scripts_depend_on_every_header_that_they_include(self) -> None:
@@ -253,7 +253,7 @@ class RealTable(unittest.TestCase):
     def test_a_local_change_needs_some_parts_and_at_most_half_an_hour(self) -> None:
         files = real_files()
         inputs = {
-            part: files.expand(*part.inputs) for part in self.table.parts if not (part.release or part.short)
+            part: files.inputs_of(part) for part in self.table.parts if not (part.release or part.short)
         }
         for name in files.expand("tester/stores", "tester/servers", "reports", "@systems", "@compose"):
             minutes = sum(part.minutes for part in inputs if name in inputs[part])
@@ -265,7 +265,7 @@ class RealTable(unittest.TestCase):
         """Returns the parts that an edit of the file makes stale."""
         files = real_files()
         self.assertIn(name, files.paths)
-        return {part.name for part in self.table.parts if name in files.expand(*part.inputs)}
+        return {part.name for part in self.table.parts if name in files.inputs_of(part)}
 
     @in_a_clone
     def test_an_edit_makes_the_parts_stale_that_exist_to_test_it(self) -> None:
@@ -275,8 +275,10 @@ class RealTable(unittest.TestCase):
             "tester/compose/container.cpp": {"manual"},
             "tester/servers/postgres_proxy.cpp": {"databases", "sandbox"},
             "tester/servers/server_clock.cpp": {"clock"},
-            "tester/schedules/series.cpp": {"recurring"},
-            "tester/process/go_clock.cpp": {"asynq"},
+            "tester/schedules/series.cpp": {"recurring", "causes"},
+            "tester/process/go_clock.cpp": {"asynq", "orders-go-retries"},
+            "tests/workers/test_applications.py": {"races", "flows"},
+            "tests/workers/redis_client.py": {"streams-python", "verdicts"},
             "cli/review_dialog.cpp": {"questions"},
             "reports/tester/race_words.cpp": {"races"},
         }.items():
@@ -288,6 +290,11 @@ class RealTable(unittest.TestCase):
         unit_tests = {part.name for part in self.table.parts if part.suite == "tests"}
         for name, parts in {
             "tester/compose/container.cpp": {"workers/manual", "tests/short-tester"},
+            "tests/workers/race_service.py": {
+                "workers/races",
+                "workers/short-applications",
+                "tests/short-tester",
+            },
             "tester/CMakeLists.txt": set(),
             "CMakeLists.txt": {"compilers/clang", *unit_tests},
         }.items():
@@ -305,13 +312,13 @@ class RealTable(unittest.TestCase):
     @in_a_clone
     def test_every_source_is_an_input_of_a_short_form(self) -> None:
         files = real_files()
-        inputs = [files.expand(*part.inputs) for part in self.table.parts if part.short]
+        inputs = [files.inputs_of(part) for part in self.table.parts if part.short]
         self.assertEqual(files.expand("@program", "!*/CMakeLists.txt").difference(*inputs), set())
 
     @in_a_clone
     def test_every_source_of_the_tester_is_an_input_of_a_long_part(self) -> None:
         files = real_files()
-        inputs = [files.expand(*part.inputs) for part in self.table.parts if not (part.short or part.release)]
+        inputs = [files.inputs_of(part) for part in self.table.parts if not (part.short or part.release)]
         self.assertEqual(files.expand("@tester-side").difference(*inputs), set())
 
     def test_every_worker_test_is_in_a_long_part(self) -> None:
