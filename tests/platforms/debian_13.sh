@@ -30,14 +30,14 @@ git -C "$clone" ls-files -z --cached --others --exclude-standard |
     tar --create --directory "$clone" --null --files-from - --ignore-failed-read | tar --extract --directory "$home"
 chown --recursive nobody:nogroup "$home"
 as_new_user run
+cp --archive "$home" "$work/home"
 as_new_user test
 
 printf '#!/bin/sh\nexec chroot "%s" /home/user/build/release/redeliver "$@"\n' "$root" >"$work/redeliver"
 chmod +x "$work/redeliver"
 "$clone/tests/fingerprints_agree.sh" --seeds 5 "$program" "$work/redeliver"
 
-# The build is kept, because root differs from a user only in who installs the packages and runs the tests.
-mv "$home" "$work/home"
+# Root gets the user's build of the program, which would take ten minutes to repeat.
 bare_root
 mv --no-target-directory "$work/home" "$home"
 chown --recursive root:root "$home"

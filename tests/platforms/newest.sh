@@ -9,23 +9,25 @@ cd "${BASH_SOURCE[0]%/*}/../.."
 
 readonly exit_skipped=77
 readonly tools=$PWD/build/newest-tools
-readonly packages=(
-    gxx_linux-64 cmake ninja fmt libboost-devel cli11 nlohmann_json xxhash zlib snappy lz4-c zstd pcre2 yaml openssl
-    gtest gmock rapidcheck)
+readonly newest=(gxx_linux-64 cmake fmt libboost-devel cli11)
+readonly others=(ninja nlohmann_json xxhash zlib snappy lz4-c zstd pcre2 yaml openssl gtest gmock rapidcheck)
+readonly channel=(--override-channels --channel conda-forge)
 
 command -v micromamba >/dev/null || {
     echo "$0: skipped, because micromamba is not installed" >&2
     exit "$exit_skipped"
 }
 
-# No version is pinned, so a new release of any package is tried at the next run.
-action=update
-[[ -d $tools/conda-meta ]] || action=create
-micromamba "$action" --yes --quiet --prefix "$tools" --override-channels --channel conda-forge "${packages[@]}"
+# Without exact versions, the solver may choose an old one to satisfy another package.
+exact=()
+for name in "${newest[@]}"; do
+    exact+=("$name=$(micromamba search "${channel[@]}" "$name" | awk '$1 == "Version" && !seen++ { print $2 }')")
+done
+echo "${exact[*]}"
+rm -rf "$tools"
+micromamba create --yes --quiet --prefix "$tools" "${channel[@]}" "${exact[@]}" "${others[@]}"
 # conda-forge has no Valijson. It consists of headers, so Debian's will do.
-ln --symbolic --force --no-dereference /usr/include/valijson "$tools/include/valijson"
-versions=$(micromamba list --prefix "$tools" | awk '{ print $1, $2 }')
-grep --extended-regexp '^(gxx_linux-64|cmake|fmt|libboost-devel|cli11) ' <<<"$versions"
+ln --symbolic /usr/include/valijson "$tools/include/valijson"
 
 # The environment is not activated, because that would add conda's compiler flags and programs to ours.
 compiler=$tools/bin/$(uname -m)-conda-linux-gnu
