@@ -45,7 +45,7 @@ instrument(trace reports/trace/trace_reader.cpp reports/trace/trace_file.cpp rep
 instrument(workers tester/topology/case.cpp tester/topology/option_values.cpp tester/messages/decoding.cpp
     tester/checks/known.cpp tester/checks/accepted_endings.cpp tester/messages/statements.cpp)
 
-file(GLOB_RECURSE release_libraries ${root}build/release/libredeliver_*.a)
+file(GLOB_RECURSE release_libraries CONFIGURE_DEPENDS ${root}build/release/libredeliver_*.a)
 list(JOIN release_libraries , release_libraries)
 
 add_executable(fuzz conversation.cpp file_targets.cpp main.cpp wire_targets.cpp)
