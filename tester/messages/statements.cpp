@@ -1,6 +1,7 @@
 #include "tester/messages/statements.h"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <cstdint>
 #include <vector>
@@ -77,7 +78,7 @@ std::string named_behind(const Tokens& tokens, std::size_t begin, std::string_vi
     return "";
 }
 
-enum class Weight : std::uint8_t { none, begins, reads, writes, ends };
+enum class Weight : std::uint8_t { none, begins, prepares, reads, writes, ends };
 
 struct Named {
     Weight weight = Weight::none;
@@ -100,6 +101,11 @@ Named name_of_one(const Tokens& tokens, Naming naming) {
     if (verb == "COMMIT" || verb == "END") return {Weight::ends, "COMMIT"};
     if (verb == "ROLLBACK" || verb == "ABORT") return {Weight::ends, "ROLLBACK"};
     if (verb == "SAVEPOINT" || verb == "RELEASE") return {Weight::begins, verb};
+    // `SET statement_timeout = 100; INSERT ...` is named after its write.
+    constexpr std::array preparations = {"DEALLOCATE", "DISCARD", "LISTEN", "LOCK",
+                                         "RESET",      "SET",     "SHOW",   "USE"};
+    if (naming == Naming::current && std::ranges::count(preparations, verb) > 0)
+        return {Weight::prepares, verb};
     if (verb == "WITH") {
         // Rows that are written may come from others that are read, and the other way round.
         for (std::size_t i = 1; i < tokens.size(); ++i) {

@@ -141,6 +141,8 @@ void PostgresReader::take(char kind, std::string_view message) {
     }
     case 'B': bind(message.substr(5)); break;
     case 'E': execute(portals_[parts.text()]); break;
+    // The fast path, by which drivers write large objects.
+    case 'F': execute({.sql = "FUNCTION", .values = {}}); break;
     case 'd': copied_rows_ += message.substr(5); break;
     default: break;
     }

@@ -30,6 +30,9 @@ TEST(StatementName, IsNotTakenFromTextsAndComments) {
 
 TEST(StatementName, IsOfSeveralWhatMattersMost) {
     EXPECT_EQ(statement_name("begin; select 1 from a; insert into b values (1)"), "INSERT b");
+    EXPECT_EQ(statement_name("set lock_timeout = 5; insert into b values (1)"), "INSERT b");
+    EXPECT_EQ(statement_name("set lock_timeout = 5; insert into b values (1)", Naming::released),
+              "SET");
     EXPECT_EQ(statement_name("begin; insert into b values (1); commit"), "COMMIT");
     EXPECT_EQ(statement_name("with old as (select 1 from a) insert into b select 1 from old"),
               "INSERT b");
