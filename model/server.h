@@ -179,6 +179,9 @@ public:
     /// Like `close`, but the server is not told. It hears nothing more, not even what was fed and
     /// not yet executed, and keeps what the connection holds until its own timeout.
     virtual void abandon(ConnectionId connection) { close(connection); }
+    /// What the server could not parse on this open connection, and may therefore have missed: `a
+    /// malformed request (bad method)`. A test with such a connection cannot pass.
+    virtual std::string unparsed(ConnectionId /*connection*/) const { return {}; }
     /// The process that had this port has ended, and its connections are closed.
     virtual void client_gone(std::uint16_t /*port*/) {}
 

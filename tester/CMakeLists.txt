@@ -170,6 +170,7 @@ add_folder_library(tester
         servers/database_address.cpp
         servers/dns.cpp
         servers/harmless_requests.cpp
+        servers/http_namer.cpp
         servers/http_stub.cpp
         servers/mongodb_namer.cpp
         servers/mysql_namer.cpp

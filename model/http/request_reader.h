@@ -17,7 +17,7 @@ struct Request {
     std::string target = {};
     /// By their names in lower case.
     std::map<std::string, std::string> fields = {};
-    /// Decoded by `ReaderOptions::inflate`, if it has a Content-Encoding.
+    /// Without chunks. If `ReaderOptions::inflate` has decoded it, Content-Encoding is removed.
     std::string body = {};
     bool keeps_alive = false;
     /// Why it is malformed, if it is. Nothing follows such a request.
@@ -31,7 +31,14 @@ struct ReaderOptions {
     std::size_t max_body_bytes = max_input_bytes;
     /// Returns an empty text for data that it cannot decode.
     std::string (*inflate)(std::string_view) = nullptr;
+    /// A proxy leaves that check to the server behind it.
+    bool needs_host = true;
 };
+
+/// The same request in the simplest framing: with a Content-Length, and with no Expect or Upgrade.
+std::string plain_bytes(const Request& request);
+
+inline constexpr std::string_view continue_bytes = "HTTP/1.1 100 Continue\r\n\r\n";
 
 /// Cuts what an HTTP/1.1 client sends into requests.
 class RequestReader {
@@ -48,6 +55,8 @@ public:
     std::optional<Request> next();
     /// True once for a client that waits for `100 Continue` before it sends its body.
     bool take_expectation();
+    /// For `Server::unparsed`.
+    std::string unparsed() const;
 
 private:
     /// Keeps Boost.Beast out of this header.
@@ -56,7 +65,8 @@ private:
     ReaderOptions options_;
     std::string buffer_;
     std::unique_ptr<Parser> parser_;
-    bool is_broken_ = false;
+    /// That of the last request.
+    std::string error_;
 };
 
 }  // namespace redeliver::model::http

@@ -84,10 +84,11 @@ FlowRun EndingEvaluator::record_flow(std::uint32_t flow) {
     const std::string last =
         calls.empty()
             ? "; it has sent no request to a service" + pool_.port_hint()
-            : fmt::format("; its last request, {} {}, got {}", calls.back().method(),
+            : fmt::format("; its last request, {} {}, got {}", calls.back().request.method,
                           fmt::join(calls.back().path(), "/"),
-                          calls.back().status == 0 ? "no reply"
-                                                   : fmt::format("HTTP {}", calls.back().status));
+                          calls.back().status() == 0
+                              ? "no reply"
+                              : fmt::format("HTTP {}", calls.back().status()));
     throw NotTestable(
         fmt::format("{} failed without any fault: {}{}", flow_text(flow), whole.failure(), last),
         whole.log->text().empty() ? telling_log(whole.record) : whole.log, whole.record.logs);
@@ -129,7 +130,8 @@ bool EndingEvaluator::has_second_customer() {
     const Call other = {.has_other_key = true};
     return prepare_operation(number + 1, other).failure().empty() &&
            prepare_operation(number, {}).failure().empty() &&
-           prepared_calls_.at(other).bytes != prepared_calls_.at({}).bytes;
+           plain_bytes(prepared_calls_.at(other).request) !=
+               plain_bytes(prepared_calls_.at({}).request);
 }
 
 /// The other one goes first. The operation must then change one of its rows, or be kept from it.

@@ -93,7 +93,7 @@ void EndingEvaluator::find_operations(std::uint32_t flow, const Parked& common,
         const HttpCall& call = *candidate.call;
         if (call.has_failed()) {
             survey.refused.insert(fmt::format(
-                "{} ({})", name, call.status == 0 ? "no reply" : std::to_string(call.status)));
+                "{} ({})", name, call.status() == 0 ? "no reply" : std::to_string(call.status())));
             continue;
         }
         const auto has_its_name = [&](const FoundOperation& each) {

@@ -357,6 +357,7 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
 void ProcessRunner::describe_servers(Record& record) {
     seen_.other_servers.insert(pool_.other_servers().begin(), pool_.other_servers().end());
     seen_.other_servers.merge(network_.unserved());
+    seen_.unparsed.merge(gate_.unparsed());
     record.broker = servers_.entry().name();
     record.uses_broker = !record.application || seen_.servers.contains(record.broker);
     record.broker_redelivers = servers_.style_of(servers_.entry()).redelivers;

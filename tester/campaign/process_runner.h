@@ -96,6 +96,8 @@ public:
     std::vector<std::string> notes() const;
     /// Requests that a server refused. They often explain why a worker fails.
     std::vector<std::string> refusals() const;
+    /// A sentence about bytes that a server could not parse, or nothing.
+    std::string unparsed() const;
 
 private:
     void prepare(const Preparation& wanted) override;

@@ -90,9 +90,11 @@ private:
 
     void fail(const NotTestable& error) {
         std::string why = summary_.stopped = error.what();
-        if (context_.has_runner())
-            for (const std::string& refusal : context_.runner().alone().refusals())
-                why += "; " + refusal;
+        if (context_.has_runner()) {
+            const ProcessRunner& runner = context_.runner().alone();
+            for (const std::string& refusal : runner.refusals()) why += "; " + refusal;
+            if (!runner.unparsed().empty()) why += "; " + runner.unparsed();
+        }
         if (options_.setup.is_kafka() && error.log() && lacks_a_topic(error.log()->text()))
             why +=
                 "; if it produces to a topic that it does not ask for by name, create all its "

@@ -52,6 +52,10 @@ void ProcessRunner::learn_from(const Lessons& other) {
     seen_.polls_database |= theirs.polls_database;
     seen_.background_statements.insert(theirs.background_statements.begin(),
                                        theirs.background_statements.end());
+    seen_.writes_without_step.insert(theirs.writes_without_step.begin(),
+                                     theirs.writes_without_step.end());
+    seen_.unparsed.insert(theirs.unparsed.begin(), theirs.unparsed.end());
+    seen_.slow_services.insert(theirs.slow_services.begin(), theirs.slow_services.end());
     calibration_.has_claims |= other.calibration.has_claims;
     calibration_.longest_threshold =
         std::max(calibration_.longest_threshold, other.calibration.longest_threshold);
@@ -91,7 +95,25 @@ Usage ProcessRunner::usage(const Baseline& baseline) const {
         for (const char* const host : {"127.0.0.1", "[::1]"})
             usage.other_servers.erase(Peer{host, port}.text());
     usage.own_gaps = evaluator_->gaps(baseline, usage);
+    // A write may also be the one step of a request that repeats too often to get more.
+    std::set<std::string> writes = seen_.writes_without_step;
+    for (const Step& step : baseline.points.steps) writes.erase(step.name());
+    if (!writes.empty())
+        usage.own_gaps.push_back({.kind = Gap::Kind::faults,
+                                  .text = "faults at writes that are no step: " + listed(writes),
+                                  .limits_result = true});
+    if (!unparsed().empty())
+        usage.own_gaps.push_back(
+            {.kind = Gap::Kind::servers, .text = unparsed(), .prevents_pass = true});
     return usage;
+}
+
+std::string ProcessRunner::unparsed() const {
+    std::set<std::string> all = gate_.unparsed();
+    all.insert(seen_.unparsed.begin(), seen_.unparsed.end());
+    if (all.empty()) return {};
+    return fmt::format("redeliver may have missed steps, because {}{}", *all.begin(),
+                       all.size() > 1 ? ", and it is not the only one" : "");
 }
 
 std::vector<std::string> ProcessRunner::notes() const {
@@ -162,6 +184,11 @@ std::vector<std::string> ProcessRunner::refusals() const {
             fmt::format("a client gave up the TLS handshake that redeliver offers in front of {}: "
                         "turn that off with --no-tls",
                         server));
+    for (const std::string& service : seen_.slow_services)
+        refusals.insert(fmt::format(
+            "{} computed for more than {} s during a request, and redeliver then skipped time: if "
+            "the request needs longer, raise --patience",
+            service, options_.setup.patience.count()));
     constexpr std::size_t most_hosts = 5;
     std::size_t count = 0;
     for (const std::string& host : network_.unserved())

@@ -14,7 +14,7 @@ bool serve(Gate& gate, ClientId client) {
     using State = Gate::Connection::State;
     bool has_served = false;
     for (const ConnectionId id : gate.connections_of(client)) {
-        if (gate.find(id)->state == State::answered) {
+        if (gate.at(id).state == State::answered) {
             gate.answer(id);
             has_served = true;
         } else if (const model::Request* const request = gate.request(id);

@@ -16,7 +16,8 @@ const HttpCall* twin_of(const HttpCall& call, const FlowRun& first, const FlowRu
     const auto alike_in = [&](const FlowRun& run) {
         std::vector<const HttpCall*> alike;
         for (const HttpCall& each : run.calls)
-            if (each.method() == call.method() && each.path().size() == call.path().size())
+            if (each.request.method == call.request.method &&
+                each.path().size() == call.path().size())
                 alike.push_back(&each);
         return alike;
     };
@@ -37,7 +38,7 @@ std::string operation_name(const HttpCall& call, const HttpCall* twin, const std
             (twin != nullptr && twin->path().at(i) != segment))
             segment = any_id;
     }
-    return fmt::format("{} {}", call.method(), fmt::join(segments, "/"));
+    return fmt::format("{} {}", call.request.method, fmt::join(segments, "/"));
 }
 
 }  // namespace
@@ -50,7 +51,7 @@ std::vector<Candidate> candidates_of(std::uint32_t flow, const FlowRun& first,
     for (auto call = first.calls.begin(); call != first.calls.end(); ++call) {
         if (call->is_safe() && !call->has_changed_data) continue;
         const std::string name = operation_name(*call, twin_of(*call, first, second), first.key);
-        if (++rounds[fmt::format("{} {} {}", name, call->status, masked(call->body()))] >
+        if (++rounds[fmt::format("{} {} {}", name, call->status(), masked(call->request.body))] >
             most_rounds)
             continue;
         const auto occurrence =

@@ -17,10 +17,12 @@ public:
     /// Without `until`, the whole flow runs.
     explicit FlowTap(std::optional<FlowRequest> until) : until_(std::move(until)) {}
 
-    /// Whether the next request of this connection may go to its service now.
-    bool admits(model::ConnectionId id, std::uint16_t route, const model::Request& request);
+    /// Whether the next bytes of this connection may go to its service now. `request` is null
+    /// unless they are an HTTP request.
+    bool admits(model::ConnectionId id, std::uint16_t route, const model::http::Request* request,
+                const std::string& bytes);
     void note_sent(model::ConnectionId id) { waiting_.erase(id); }
-    void note_reply(model::ConnectionId id, const model::Response& reply);
+    void note_reply(model::ConnectionId id, std::shared_ptr<const model::http::Reply> reply);
     void note_change();
 
     /// A request waits until the services rest, so that it never races the jobs of an earlier one.
@@ -44,8 +46,6 @@ private:
     /// For each connection, the index of the call that it has yet to send, and of its last one.
     std::map<model::ConnectionId, std::size_t> waiting_;
     std::map<model::ConnectionId, std::size_t> last_;
-    /// The head of a request whose body follows `100 Continue`.
-    std::map<model::ConnectionId, std::string> heads_;
 };
 
 }  // namespace redeliver::tester

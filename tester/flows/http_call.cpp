@@ -7,8 +7,6 @@
 namespace redeliver::tester {
 namespace {
 
-constexpr std::string_view end_of_head = "\r\n\r\n";
-
 std::vector<std::string> pieces_of(std::string_view text, std::string_view separator) {
     std::vector<std::string> pieces;
     for (std::size_t end = 0; end != std::string_view::npos;) {
@@ -30,33 +28,25 @@ std::vector<std::string> segments_of(std::string_view path) {
     return pieces_of(path.substr(std::min(path.find('/'), path.size())), "/");
 }
 
-std::string HttpCall::method() const { return bytes.substr(0, bytes.find(' ')); }
-
 std::vector<std::string> HttpCall::path() const {
-    const std::size_t start = bytes.find(' ') + 1;
-    return segments_of(
-        std::string_view(bytes).substr(start, bytes.find_first_of(" ?", start) - start));
-}
-
-std::string_view HttpCall::body() const {
-    const std::size_t end = bytes.find(end_of_head);
-    return end == std::string::npos ? "" : std::string_view(bytes).substr(end + end_of_head.size());
+    return segments_of(request.target.substr(0, request.target.find('?')));
 }
 
 bool HttpCall::is_safe() const {
-    return method() == "GET" || method() == "HEAD" || method() == "OPTIONS";
+    return request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS";
 }
 
 bool HttpCall::has_failed() const {
     constexpr std::uint32_t first_error = 400;
-    return status == 0 || status >= first_error;
+    return status() == 0 || status() >= first_error;
 }
 
 bool HttpCall::has_name(const std::string& name) const {
     const auto fits = [](const std::string& wanted, const std::string& found) {
         return wanted == found || (wanted == any_id && !found.empty());
     };
-    return name.starts_with(method() + " ") && std::ranges::equal(segments_of(name), path(), fits);
+    return name.starts_with(request.method + " ") &&
+           std::ranges::equal(segments_of(name), path(), fits);
 }
 
 std::size_t FlowRun::position_of(const FlowRequest& request) const {
@@ -73,36 +63,28 @@ std::size_t FlowRun::failures_before(const FlowRequest& request) const {
     return count;
 }
 
-std::vector<std::string> head_lines(const HttpCall& call) {
-    return pieces_of(std::string_view(call.bytes).substr(0, call.bytes.find(end_of_head)), "\r\n");
-}
-
-std::string header_name(const std::string& line) {
-    return in_lower_case(line.substr(0, line.find(':')));
-}
-
-bool is_credential(const std::string& line) {
-    const std::string name = header_name(line);
-    return name.find(' ') == std::string::npos &&
-           std::ranges::any_of(
-               std::array{"authorization", "cookie", "token", "csrf", "session", "api-key",
-                          "user-id"},
-               [&](const char* part) { return name.find(part) != std::string::npos; });
+bool is_credential(const std::string& name) {
+    return std::ranges::any_of(
+        std::array{"authorization", "cookie", "token", "csrf", "session", "api-key", "user-id"},
+        [&](const char* part) { return name.find(part) != std::string::npos; });
 }
 
 bool is_idempotent(const HttpCall& call, const std::string& key) {
-    if (call.method() == "PUT" || call.method() == "DELETE") return true;
+    const model::http::Request& request = call.request;
+    if (request.method == "PUT" || request.method == "DELETE") return true;
     const auto has_key = [&](std::string_view text) {
         return text.find(key) != std::string::npos ||
                in_lower_case(std::string(text)).find("idempotency") != std::string::npos;
     };
     // A key in the middle of the path or in a token says whose request it is, and not which.
-    const std::vector<std::string> lines = head_lines(call);
-    const std::string& first = lines.front();
-    return has_key(call.body()) || has_key(first.substr(std::min(first.find('?'), first.size()))) ||
+    const std::string& target = request.target;
+    return has_key(request.body) ||
+           has_key(target.substr(std::min(target.find('?'), target.size()))) ||
            has_key(call.path().back()) ||
-           std::any_of(lines.begin() + 1, lines.end(), [&](const std::string& line) {
-               return !is_credential(line) && header_name(line) != "referer" && has_key(line);
+           std::ranges::any_of(request.fields, [&](const auto& field) {
+               const auto& [name, value] = field;
+               return !is_credential(name) && name != "referer" &&
+                      (has_key(name) || has_key(value));
            });
 }
 

@@ -1,10 +1,13 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "model/http/reply_parser.h"
+#include "model/http/request_reader.h"
 #include "tester/topology/setup.h"
 
 namespace redeliver::tester {
@@ -15,17 +18,19 @@ struct HttpCall {
     std::uint16_t route = 0;
     std::string service = {};
     std::uint16_t port = 0;
+    /// As they were sent, to send them again. Read only `request`, which is the same in any
+    /// framing.
     std::string bytes = {};
-    /// 0 if it got no reply. `reply` has only the start.
-    std::uint32_t status = 0;
-    std::string reply = {};
+    model::http::Request request = {};
+    /// Null if it got none.
+    std::shared_ptr<const model::http::Reply> reply = {};
     /// Some server's data has changed before the next request.
     bool has_changed_data = false;
 
-    std::string method() const;
+    /// 0 if it got no reply.
+    std::uint32_t status() const { return reply ? reply->status : 0; }
     /// The segments of its path, without the query.
     std::vector<std::string> path() const;
-    std::string_view body() const;
     /// GET, HEAD and OPTIONS.
     bool is_safe() const;
     bool has_failed() const;
@@ -51,11 +56,7 @@ std::vector<std::string> segments_of(std::string_view path);
 /// `{key}`.
 bool is_idempotent(const HttpCall& call, const std::string& key);
 
-/// The first is the request line. None has its line end.
-std::vector<std::string> head_lines(const HttpCall& call);
-/// In lower case.
-std::string header_name(const std::string& line);
-/// Whether a header says who the caller is.
-bool is_credential(const std::string& line);
+/// Whether the header with this name, in lower case, says who the caller is.
+bool is_credential(const std::string& name);
 
 }  // namespace redeliver::tester

@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "tester/messages/cells.h"
+
 namespace redeliver::tester {
 namespace {
 
@@ -34,6 +36,16 @@ public:
             if (before[i] != now[i]) values_[name_at(before, i)] = now[i];
     }
 
+    void learn(const HttpCall& recorded, const HttpCall& live) {
+        if (recorded.reply && live.reply) {
+            learn(recorded.reply->fields, live.reply->fields);
+            learn(plain_body(*recorded.reply), plain_body(*live.reply));
+        }
+        learn(recorded.request.target, live.request.target);
+        learn(recorded.request.fields, live.request.fields);
+        learn(recorded.request.body, live.request.body);
+    }
+
     std::string applied_to(std::string_view text, const std::string& old_key,
                            const std::string& key) const {
         const std::vector<std::string_view> tokens = tokens_in(text);
@@ -49,6 +61,14 @@ public:
     }
 
 private:
+    using Fields = std::map<std::string, std::string>;
+
+    void learn(const Fields& recorded, const Fields& live) {
+        for (const auto& [name, value] : recorded)
+            if (live.contains(name) && name != "date" && name != "content-length")
+                learn(name + ": " + value, name + ": " + live.at(name));
+    }
+
     /// The 5 of `order_id: 5` is not that of `quantity: 5`. A long token is the same anywhere.
     static std::string name_at(const std::vector<std::string_view>& tokens, std::size_t i) {
         constexpr std::size_t shortest_unique = 8;
@@ -60,17 +80,16 @@ private:
 };
 
 /// As far as the two paths are alike, the ids become those of the request under test.
-void aim_at_same_row(std::string& request_line, const FlowRequest& other, const FlowRequest& own,
+void aim_at_same_row(HttpCall& call, const FlowRequest& other, const FlowRequest& own,
                      const HttpCall& live) {
-    std::vector<std::string> path = HttpCall{.bytes = request_line}.path();
+    std::vector<std::string> path = call.path();
     const std::vector<std::string> its_name = segments_of(other.name);
     const std::vector<std::string> own_name = segments_of(own.name);
     for (std::size_t i = 0;
          i < std::min(its_name.size(), own_name.size()) && its_name[i] == own_name[i]; ++i)
         path.at(i) = live.path().at(i);
-    const std::size_t start = request_line.find('/');
-    request_line.replace(start, request_line.find_first_of(" ?", start) - start,
-                         fmt::format("{}", fmt::join(path, "/")));
+    std::string& target = call.request.target;
+    target.replace(0, target.find('?'), fmt::format("{}", fmt::join(path, "/")));
 }
 
 }  // namespace
@@ -82,31 +101,29 @@ HttpCall adapted_call(const FlowRequest& other, const FlowRequest& own, const Fl
     HttpCall call = source.calls.at(source.position_of(other));
     Renewals renewals;
     for (std::size_t i = 0; i < std::min(source.calls.size(), live.calls.size()); ++i) {
-        if (source.calls[i].method() != live.calls[i].method()) break;
+        if (source.calls[i].request.method != live.calls[i].request.method) break;
         // Two flows may begin alike, and differ from their operations on.
         if (other.flow != own.flow &&
             (i + 1 == live.calls.size() || i == source.position_of(other)))
             break;
-        renewals.learn(source.calls[i].reply, live.calls[i].reply);
-        renewals.learn(source.calls[i].bytes, live.calls[i].bytes);
+        renewals.learn(source.calls[i], live.calls[i]);
     }
     const auto renewed = [&](std::string_view text) {
         return renewals.applied_to(text, source.key, live.key);
     };
-    const std::string body = renewed(call.body());
-    std::vector<std::string> lines = head_lines(call);
-    const std::vector<std::string> own_lines = head_lines(live.calls.back());
-    for (std::string& line : lines) {
-        const std::string old = std::exchange(line, renewed(line));
-        const auto same = std::ranges::find(own_lines, header_name(old), header_name);
-        if (header_name(old) == "content-length")
-            line = fmt::format("Content-Length: {}", body.size());
-        else if (other.flow != own.flow && line == old && is_credential(old) &&
-                 same != own_lines.end())
-            line = *same;
+    model::http::Request& request = call.request;
+    request.target = renewed(request.target);
+    if (!request.fields.contains("content-encoding")) request.body = renewed(request.body);
+    const std::map<std::string, std::string>& own_fields = live.calls.back().request.fields;
+    for (auto& [name, value] : request.fields) {
+        const std::string line = renewed(name + ": " + value);
+        const std::string old = std::exchange(value, line.substr(line.find(": ") + 2));
+        if (other.flow != own.flow && value == old && is_credential(name) &&
+            own_fields.contains(name))
+            value = own_fields.at(name);
     }
-    aim_at_same_row(lines.front(), other, own, live.calls.back());
-    call.bytes = fmt::format("{}\r\n\r\n{}", fmt::join(lines, "\r\n"), body);
+    aim_at_same_row(call, other, own, live.calls.back());
+    call.bytes = plain_bytes(request);
     return call;
 }
 

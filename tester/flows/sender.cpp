@@ -9,31 +9,26 @@
 #include <sstream>
 
 #include <fmt/format.h>
-#include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/string_body.hpp>
 
-#include "model/protocol.h"
+#include "tester/messages/cells.h"
 #include "tester/process/descriptor.h"
 
 namespace redeliver::tester {
 namespace {
 
-using ReplyParser = boost::beast::http::response_parser<boost::beast::http::string_body>;
+using model::http::ReplyParser;
 
 constexpr std::size_t most_printed = 2000;
 
 bool read_reply(const Descriptor& socket, std::string& input, ReplyParser& parser) {
-    parser.eager(true);
-    parser.header_limit(model::max_input_bytes);
-    parser.body_limit(model::max_input_bytes);
     while (true) {
-        boost::beast::error_code error;
-        if (!input.empty()) input.erase(0, parser.put(boost::asio::buffer(input), error));
-        if (parser.is_done()) return true;
-        if (error && error != boost::beast::http::error::need_more) return false;
+        const std::size_t used = input.empty() ? 0 : parser.put(input);
+        input.erase(0, used);
+        if (parser.is_done() || !parser.error().empty()) return parser.error().empty();
+        if (used > 0) continue;
         std::array<char, 65'536> block{};
         const ::ssize_t size = ::recv(socket.get(), block.data(), block.size(), 0);
-        if (size <= 0) return parser.is_header_done() && parser.need_eof();
+        if (size <= 0) return parser.ends_at_close();
         input.append(block.data(), static_cast<std::size_t>(size));
     }
 }
@@ -60,13 +55,12 @@ int send_recorded_request(const char* port) {
         rest.remove_prefix(static_cast<std::size_t>(sent));
     }
     for (std::string input;;) {
-        ReplyParser parser;
-        parser.skip(bytes.starts_with("HEAD "));
+        ReplyParser parser(bytes.substr(0, bytes.find(' ')));
         if (!read_reply(socket, input, parser)) return EXIT_FAILURE;
-        const unsigned status = parser.get().result_int();
-        if (status == 100 || status == 102 || status == 103) continue;
-        fmt::print("HTTP {}\n{}\n", status, parser.get().body().substr(0, most_printed));
-        return status < 400 ? EXIT_SUCCESS : EXIT_FAILURE;
+        const model::http::Reply& reply = *parser.reply();
+        if (reply.is_interim()) continue;
+        fmt::print("HTTP {}\n{}\n", reply.status, plain_body(reply).substr(0, most_printed));
+        return reply.status < 400 ? EXIT_SUCCESS : EXIT_FAILURE;
     }
 }
 

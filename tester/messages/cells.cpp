@@ -3,7 +3,6 @@
 #include <zlib.h>
 
 #include <algorithm>
-#include <charconv>
 #include <exception>
 
 #include <fmt/format.h>
@@ -74,25 +73,6 @@ Row cells_of_json(std::string text) {
 }
 
 /// Removes the text up to the first `end`, or all of it, and returns it without `end`.
-std::string_view take_through(std::string_view& text, std::string_view end) {
-    const std::string_view start = text.substr(0, text.find(end));
-    text.remove_prefix(std::min(start.size() + end.size(), text.size()));
-    return start;
-}
-
-std::string joined_chunks(std::string_view bytes) {
-    std::string body;
-    while (true) {
-        const std::string_view line = take_through(bytes, "\r\n");
-        std::size_t size = 0;
-        std::from_chars(line.data(), line.data() + line.size(), size, 16);
-        if (size == 0) return body;
-        body += bytes.substr(0, size);
-        bytes.remove_prefix(std::min(size, bytes.size()));
-        take_through(bytes, "\r\n");
-    }
-}
-
 }  // namespace
 
 void add_cell(Row& row, const std::string& column, std::string value) try {
@@ -128,17 +108,14 @@ Row cells_of_call(const model::http::Request& request) {
     return row;
 }
 
-Row cells_of_answer(std::string_view bytes) {
-    std::string_view lines = take_through(bytes, "\r\n\r\n");
-    // Interim replies, such as `100 Continue`, have no body.
-    while (lines.starts_with("HTTP/1.1 1")) lines = take_through(bytes, "\r\n\r\n");
-    take_through(lines, "\r\n");
-    const MimePart head = mime_parts(lines).front();
-    std::string body =
-        head.headers.contains("transfer-encoding") ? joined_chunks(bytes) : std::string(bytes);
-    if (std::string plain = inflated(body); !plain.empty()) body = std::move(plain);
-    Row row = body.empty() ? Row() : cells_of_body(body.substr(0, max_answer_bytes));
-    if (head.headers.contains("location")) row["@location"] = head.header("location");
+std::string plain_body(const model::http::Reply& reply) {
+    const std::string plain = inflated(reply.body);
+    return plain.empty() ? reply.body : plain.substr(0, model::http::max_kept_body_bytes);
+}
+
+Row cells_of_answer(const model::http::Reply& reply) {
+    Row row = reply.body.empty() ? Row() : cells_of_body(plain_body(reply));
+    if (reply.fields.contains("location")) row["@location"] = reply.fields.at("location");
     return row;
 }
 

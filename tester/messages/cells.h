@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/http/reply_parser.h"
 #include "model/http/request_reader.h"
 #include "tester/messages/mime.h"
 
@@ -24,10 +25,10 @@ Row cells_of_body(std::string body);
 /// Those of its body, with `value.NAME` for the fields of a form, and `query.NAME`.
 Row cells_of_call(const model::http::Request& request);
 
-inline constexpr std::size_t max_answer_bytes = 65'536;
-/// Those of the body of an HTTP/1 reply, and `@location`. The bytes may end anywhere. Only the
-/// first `max_answer_bytes` of the body count.
-Row cells_of_answer(std::string_view bytes);
+/// The start of its body, inflated if it is compressed.
+std::string plain_body(const model::http::Reply& reply);
+/// Those of that body, and `@location`.
+Row cells_of_answer(const model::http::Reply& reply);
 
 /// `subject`, `text`, `text.html` beside a plain text, and `text.attachments` with their names.
 /// Other headers and the bytes of attachments hold dates and random ids.

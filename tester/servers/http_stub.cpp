@@ -165,7 +165,11 @@ public:
 
     Response unasked(ConnectionId connection) override {
         if (!clients_.at(connection).reader.take_expectation()) return {};
-        return {.bytes = "HTTP/1.1 100 Continue\r\n\r\n"};
+        return {.bytes = std::string(model::http::continue_bytes)};
+    }
+
+    std::string unparsed(ConnectionId connection) const override {
+        return clients_.at(connection).reader.unparsed();
     }
 
     void inject(std::string_view fault, ConnectionId connection) override {
@@ -202,10 +206,8 @@ private:
 
     Response answer(const Client& client) {
         const model::http::Request& http = *client.http;
-        if (!http.error.empty()) {
-            refusals_.insert("the HTTP stub answered 400 to a malformed request: " + http.error);
+        if (!http.error.empty())
             return model::http::response(http, "400 Bad Request", R"({"status": "malformed"})");
-        }
         if (client.fault == failed_call.name)
             return model::http::response(http, "503 Service Unavailable",
                                          R"({"status": "unavailable"})");

@@ -21,6 +21,13 @@ public:
         const std::string_view body = bson::body_of(bytes.substr(0, request.size));
         const std::vector<bson::Field> fields = bson::fields_of(body);
         command_ = fields.empty() ? "hello" : fields.front().name;
+        // Drivers send only their first hello in the format from before MongoDB 3.6.
+        const auto has_word = [&](const char* word) {
+            return bytes.substr(0, request.size).find(word) != std::string_view::npos;
+        };
+        if (fields.empty() &&
+            std::ranges::none_of(std::array{"hello", "ismaster", "isMaster"}, has_word))
+            note_unparsed("a request that is not an OP_MSG");
         constexpr unsigned more_to_come = 2;
         request.has_reply =
             fields.empty() ||

@@ -6,6 +6,8 @@
 #include <sstream>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "model/protocol.h"
 #include "model/redis/wire/frames.h"
 #include "tester/messages/statements.h"
@@ -26,6 +28,12 @@ enum Command : std::uint8_t {
     long_data = 0x18,
     close = 0x19
 };
+/// They change no data: init db, field list, refresh, statistics, process info, kill, debug, ping,
+/// change user, reset statement, set option, fetch, and reset connection.
+constexpr std::string_view harmless_commands =
+    "\x02\x04\x07\x09\x0a\x0c\x0d\x0e\x11\x1a\x1b\x1c\x1f";
+/// MariaDB's clients execute the statement that they have prepared last under this id.
+constexpr std::size_t last_statement = 0xFFFFFFFF;
 enum Answer : std::uint8_t { ok = 0x00, local_file = 0xFB, end_of_rows = 0xFE, error = 0xFF };
 enum Status : std::uint8_t { in_transaction = 0x01, more_results = 0x08, has_cursor = 0x40 };
 
@@ -120,7 +128,7 @@ public:
         const std::string_view body = bytes.substr(packet_head + 1, request.size - packet_head - 1);
         switch (static_cast<unsigned char>(bytes[packet_head])) {
         case prepare:
-            preparing_ = body;
+            statements_[last_statement] = body;
             awaited_ = Awaited::statement_id;
             return request;
         case close: statements_.erase(little_endian(body.substr(0, 4))); [[fallthrough]];
@@ -130,8 +138,15 @@ public:
             awaited_ = Awaited::nothing;
             return request;
         case query: request.line = body; break;
-        case execute: request.line = statements_[little_endian(body.substr(0, 4))]; break;
-        default: return request;
+        case execute:
+            request.line = statements_[little_endian(body.substr(0, 4))];
+            if (request.line.empty()) note_unparsed("a statement that was never prepared");
+            break;
+        default:
+            if (harmless_commands.find(bytes[packet_head]) == std::string_view::npos)
+                note_unparsed(fmt::format("the unknown command 0x{:02x}",
+                                          static_cast<unsigned char>(bytes[packet_head])));
+            return request;
         }
         request.name = statement_name(request.line, Naming::current);
         awaited_ = Awaited::result;
@@ -163,7 +178,7 @@ private:
     bool ends_reply(std::string_view packet) {
         const std::size_t kind = little_endian(packet.substr(0, 1));
         if (awaited_ == Awaited::statement_id && kind == ok && !packet.empty())
-            statements_[little_endian(packet.substr(1, 4))] = std::move(preparing_);
+            statements_[little_endian(packet.substr(1, 4))] = statements_[last_statement];
         if (kind == error) reply_.summary = "error";
         if (kind == error || awaited_ == Awaited::any_packet || awaited_ == Awaited::statement_id)
             return true;
@@ -200,7 +215,6 @@ private:
     std::string input_;
     Awaited awaited_ = Awaited::nothing;
     Reply reply_;
-    std::string preparing_;
     std::map<std::size_t, std::string> statements_;
     bool has_greeting_ = false;
     bool removes_password_;

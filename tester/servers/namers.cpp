@@ -1,4 +1,4 @@
-// The namers of HTTP, Redis and unknown protocols, and the choice among all namers.
+// The namers of HTTP/2, Redis and unknown protocols, and the choice among all namers.
 
 #include "tester/servers/namers.h"
 
@@ -7,59 +7,13 @@
 #include <cstdint>
 #include <utility>
 
-#include "model/http/request_reader.h"
 #include "model/redis/wire/frames.h"
-#include "tester/messages/decoding.h"
 #include "tester/messages/request_history.h"
 
 namespace redeliver::tester {
 namespace {
 
 constexpr std::string_view http2_preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-
-class HttpNamer final : public Namer {
-public:
-    std::optional<Request> next(std::string_view bytes) override {
-        if (is_upgraded_) return Request{.size = bytes.size(), .has_reply = false};
-        reader_.feed(bytes.substr(fed_));
-        fed_ = bytes.size();
-        const std::optional<model::http::Request> http = reader_.next();
-        // The client sends its body only after `100 Continue`, so the server must get the head.
-        if (!http && reader_.take_expectation())
-            return Request{.size = std::exchange(fed_, 0), .has_reply = false};
-        if (!http) return {};
-        if (!http->error.empty()) {
-            is_upgraded_ = true;
-            return next(bytes);
-        }
-        const std::size_t size = fed_ - reader_.buffered();
-        fed_ -= size;
-        writes_ = http->method != "GET" && http->method != "HEAD" && http->method != "OPTIONS";
-        is_upgraded_ = http->fields.contains("upgrade") && http->fields.at("upgrade") != "h2c";
-        // A query may hold a signature or a token.
-        const std::string name =
-            http->method + " " + percent_decoded(http->target.substr(0, http->target.find('?')));
-        return Request{.size = size, .name = without_path_ids(name), .line = name};
-    }
-
-    /// The status line shows that the server has done its work. The rest follows unheld.
-    std::optional<Reply> hear(std::string& bytes) override {
-        constexpr std::string_view version = "HTTP/1.";
-        for (auto at = bytes.find(version); at != std::string::npos;
-             at = bytes.find(version, at + 1)) {
-            const std::string status = bytes.substr(std::min(at + 9, bytes.size()), 3);
-            if (status != "100") return Reply{status, writes_ && status.starts_with('2')};
-        }
-        return {};
-    }
-
-private:
-    model::http::RequestReader reader_{{.server = "a relayed server", .address_variable = "http"}};
-    std::size_t fed_ = 0;
-    bool writes_ = false;
-    /// What follows is no HTTP, and passes without steps.
-    bool is_upgraded_ = false;
-};
 
 /// The path of a call is compressed with state, so all calls have the same name.
 class Http2Namer final : public Namer {
@@ -181,6 +135,21 @@ public:
     bool knows_replies() const override { return false; }
 };
 
+/// Whether more bytes could make this the first line of an HTTP request.
+bool may_begin_http(std::string_view line) {
+    constexpr std::array<std::string_view, 17> methods = {
+        "CONNECT ",  "COPY ",  "DELETE ",  "GET ",   "HEAD ", "LOCK ",
+        "MKCOL ",    "MOVE ",  "OPTIONS ", "PATCH ", "POST ", "PRI ",
+        "PROPFIND ", "PURGE ", "PUT ",     "QUERY ", "TRACE "};
+    const auto has_method = [&](std::string_view each) {
+        return each.starts_with(line.substr(0, each.size()));
+    };
+    // Any other method is known by the path behind it.
+    const std::size_t blank = line.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ-");
+    return std::ranges::any_of(methods, has_method) ||
+           (blank > 0 && blank < line.size() && line.substr(blank).starts_with(" /"));
+}
+
 }  // namespace
 
 std::size_t little_endian(std::string_view bytes) {
@@ -192,10 +161,13 @@ std::size_t little_endian(std::string_view bytes) {
 
 std::unique_ptr<Namer> namer_for(std::string_view bytes) {
     if (bytes.starts_with(http2_preface.substr(0, 6))) return std::make_unique<Http2Namer>();
-    const std::string_view line = bytes.substr(0, bytes.find('\r'));
-    if (line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0"))
-        return std::make_unique<HttpNamer>();
-    if (line.starts_with('*') && bytes.substr(line.size()).starts_with("\r\n$"))
+    // An HTTP request may follow empty lines.
+    const std::string_view text =
+        bytes.substr(std::min(bytes.find_first_not_of("\r\n"), bytes.size()));
+    const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
+    if (line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0")) return http_namer();
+    if (line.size() == text.size() && may_begin_http(line)) return {};
+    if (line.starts_with('*') && text.substr(line.size()).starts_with("\r\n$"))
         return std::make_unique<RedisNamer>();
     constexpr std::size_t mongodb_head = 16;
     constexpr std::array<std::size_t, 2> mongodb_operations = {2004, 2013};

@@ -6,6 +6,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+
+#include "model/http/reply_parser.h"
+#include "model/http/request_reader.h"
 
 namespace redeliver::tester {
 
@@ -22,11 +26,15 @@ public:
         bool continues_transaction = false;
         /// What the server gets in place of the request, unless this is empty.
         std::string replacement = {};
+        /// Only in HTTP/1.
+        std::optional<model::http::Request> http = {};
     };
     struct Reply {
         /// Equal for two replies of the same kind: `no rows`, `200`.
         std::string summary = {};
         bool changed_data = false;
+        /// Only in HTTP/1.
+        std::shared_ptr<const model::http::Reply> http = {};
     };
 
     virtual ~Namer() = default;
@@ -34,12 +42,30 @@ public:
     /// The request at the start of the bytes, or nothing while it is incomplete. The bytes start
     /// with the same request until it is returned. Throws model::ProtocolViolation.
     virtual std::optional<Request> next(std::string_view bytes) = 0;
-    /// Sees all that the server sends, in order, and may change it without changing its size.
-    /// Returns the reply to the last request when it is complete.
+    /// Sees all that the server sends, in order, and may change it or keep some of it for the
+    /// next call. Returns the reply to the last request when it is complete.
     virtual std::optional<Reply> hear(std::string& bytes) = 0;
     /// False if only a pause shows that a request gets no reply.
     virtual bool knows_replies() const { return true; }
+    /// What the client must get before it sends the rest of its request.
+    virtual bool owes_interim_reply() const { return false; }
+    virtual std::string take_interim_reply() { return {}; }
+    /// `GET /live`, if client and server have agreed to leave the protocol with that request.
+    virtual std::string tunnel() const { return {}; }
+    /// For `model::Server::unparsed`.
+    const std::string& unparsed() const { return unparsed_; }
+
+protected:
+    /// The first one stays, because it may have caused the others.
+    void note_unparsed(std::string what) {
+        if (unparsed_.empty()) unparsed_ = std::move(what);
+    }
+
+private:
+    std::string unparsed_;
 };
+
+std::unique_ptr<Namer> http_namer();
 
 /// A server that accepts any password still asks for it under RSA, which some clients refuse.
 enum class MysqlPassword : std::uint8_t { passed_on, removed };
@@ -54,7 +80,7 @@ void skip_mysql_account_statement(std::string& packet);
 /// Whether a server's first bytes are MySQL's greeting.
 bool is_mysql_greeting(std::string_view bytes);
 /// Chooses by a client's first bytes: HTTP/1, HTTP/2, Redis or MongoDB. In any other protocol,
-/// whatever the client sends in one turn is a request.
+/// whatever the client sends in one turn is a request. Null while the bytes are too few to tell.
 std::unique_ptr<Namer> namer_for(std::string_view bytes);
 
 /// The unsigned number in the bytes, whose lowest byte comes first.

@@ -68,7 +68,7 @@ public:
         if (client.next) return &client.request;
         if (client.input.empty() || !client.server) return nullptr;
         if (!client.namer) client.namer = namer_for(client.input);
-        client.next = client.namer->next(client.input);
+        if (client.namer) client.next = client.namer->next(client.input);
         if (!client.next) return nullptr;
         const Namer::Request& next = *client.next;
         using Role = model::Request::Role;
@@ -78,6 +78,9 @@ public:
                           .texts = {client.input.substr(0, next.size)},
                           .continues_transaction = next.continues_transaction,
                           .line = model::line_of_words({next.line})};
+        // Chunks and compression may hide a key.
+        if (next.http && !client.request.texts.front().ends_with(next.http->body))
+            client.request.texts.push_back(next.http->body);
         if (next.name == "request" || next.name == "HTTP/2 call") has_unnamed_steps_ = true;
         return &client.request;
     }
@@ -113,7 +116,13 @@ public:
     Response unasked(ConnectionId connection) override {
         Client& client = clients_.at(connection);
         receive(client);
+        if (client.namer) client.received += client.namer->take_interim_reply();
         return {.bytes = std::exchange(client.received, {}), .closes = has_ended(client)};
+    }
+
+    std::string unparsed(ConnectionId connection) const override {
+        const std::unique_ptr<Namer>& namer = clients_.at(connection).namer;
+        return namer && !options_.allows_unparsed ? namer->unparsed() : "";
     }
 
     std::vector<Socket> sockets() const override {
@@ -126,6 +135,7 @@ public:
     bool owes_reply() const override {
         return std::ranges::any_of(clients_, [&](const auto& each) {
             const Client& client = each.second;
+            if (client.namer && client.namer->owes_interim_reply()) return true;
             return client.server && (client.server->has_input() ||
                                      (!options_.is_service && real_now() < client.expected_until));
         });
@@ -142,9 +152,23 @@ public:
     const std::vector<model::Place>& places() override { return no_places_; }
 
     std::vector<std::string> notes() const override {
-        if (!has_unnamed_steps_) return {};
-        return {fmt::format("redeliver cannot read all requests to {}, so it counts them by turn",
-                            options_.is_service ? "the services" : options_.name)};
+        std::vector<std::string> notes;
+        if (has_unnamed_steps_)
+            notes.push_back(
+                fmt::format("redeliver cannot read all requests to {}, so it counts them by turn",
+                            options_.is_service ? "the services" : options_.name));
+        if (!tunnel_.empty())
+            notes.push_back(fmt::format(
+                "{} opens a tunnel, such as a WebSocket, whose messages are not tested", tunnel_));
+        return notes;
+    }
+
+    const model::http::Request* http_request(ConnectionId connection) const {
+        const std::optional<Namer::Request>& next = clients_.at(connection).next;
+        return next && next->http ? &*next->http : nullptr;
+    }
+    std::shared_ptr<const model::http::Reply> http_reply(ConnectionId connection) const {
+        return clients_.at(connection).result.value_or(Namer::Reply()).http;
     }
 
     std::uint64_t bytes() const { return bytes_; }
@@ -185,6 +209,7 @@ private:
                                                                      : MysqlPassword::passed_on);
         if (auto result = client.namer ? client.namer->hear(bytes) : std::nullopt)
             client.result = std::move(result);
+        if (client.namer && tunnel_.empty()) tunnel_ = client.namer->tunnel();
         if (!client.is_running || client.result) client.expected_until = real_now() + rest_of_reply;
         client.received += bytes;
         if (client.received.size() > model::max_input_bytes)
@@ -199,6 +224,8 @@ private:
     std::vector<std::pair<ServerSocket, Moment>> orphans_;
     std::vector<model::Place> no_places_;
     bool has_unnamed_steps_ = false;
+    /// The request that has opened the first one.
+    std::string tunnel_;
     std::uint64_t bytes_ = 0;
 };
 
@@ -217,25 +244,23 @@ std::unique_ptr<model::Server> relay_to_port(std::uint16_t port) {
         return socket;
     };
     connect(port);
-    return relay({.name = fmt::format("port {}", port), .connect = connect, .usual_ports = {port}});
+    return relay({.name = fmt::format("port {}", port),
+                  .connect = connect,
+                  .usual_ports = {port},
+                  .allows_unparsed = true});
 }
 
 std::uint64_t relayed_bytes(const model::Server& relay) {
     return dynamic_cast<const Relay&>(relay).bytes();
 }
 
-bool starts_http_call(const model::Request& request) {
-    const std::string_view bytes = request.texts.at(0);
-    const std::string_view line = bytes.substr(0, bytes.find_first_of("\r\n"));
-    return line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0");
+const model::http::Request* http_request_of(const model::Server& relay, ConnectionId connection) {
+    return dynamic_cast<const Relay&>(relay).http_request(connection);
 }
 
-std::optional<std::uint32_t> http_status_of(const Response& reply) {
-    const std::string& status = reply.content;
-    if (status.size() != 3 || status.find_first_not_of("0123456789") != std::string::npos ||
-        reply.bytes.find("HTTP/1.") == std::string::npos)
-        return {};
-    return static_cast<std::uint32_t>(std::stoul(status));
+std::shared_ptr<const model::http::Reply> http_reply_of(const model::Server& relay,
+                                                        ConnectionId connection) {
+    return dynamic_cast<const Relay&>(relay).http_reply(connection);
 }
 
 }  // namespace redeliver::tester

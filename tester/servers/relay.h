@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "model/http/reply_parser.h"
+#include "model/http/request_reader.h"
 #include "model/server.h"
 #include "tester/process/server_socket.h"
 
@@ -33,6 +35,8 @@ struct RelayOptions {
     /// Sees each request just before the server does, and may change it.
     std::function<void(std::string& request)> before_send = {};
     bool accepts_any_password = false;
+    /// The server may speak any protocol, so bytes that redeliver cannot parse are no surprise.
+    bool allows_unparsed = false;
 };
 
 /// Stands in front of any TCP server, and makes a step of each request. namers.h has the protocols
@@ -45,9 +49,11 @@ std::unique_ptr<model::Server> relay_to_port(std::uint16_t port);
 /// How many bytes a relay has passed on, in both directions.
 std::uint64_t relayed_bytes(const model::Server& relay);
 
-/// Whether a relay's request begins with a request line of HTTP/1.
-bool starts_http_call(const model::Request& request);
-/// Nothing unless a relay's reply is one of HTTP/1.
-std::optional<std::uint32_t> http_status_of(const model::Response& reply);
+/// The request that waits on a relay's connection, and the reply to its last one. Null unless they
+/// are HTTP/1.
+const model::http::Request* http_request_of(const model::Server& relay,
+                                            model::ConnectionId connection);
+std::shared_ptr<const model::http::Reply> http_reply_of(const model::Server& relay,
+                                                        model::ConnectionId connection);
 
 }  // namespace redeliver::tester

@@ -233,7 +233,11 @@ public:
 
     model::Response unasked(ConnectionId connection) override {
         if (!clients_.at(connection).reader.take_expectation()) return {};
-        return {.bytes = "HTTP/1.1 100 Continue\r\n\r\n"};
+        return {.bytes = std::string(model::http::continue_bytes)};
+    }
+
+    std::string unparsed(ConnectionId connection) const override {
+        return clients_.at(connection).reader.unparsed();
     }
 
     const std::vector<model::Place>& places() override { return no_places_; }

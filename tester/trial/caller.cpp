@@ -177,7 +177,7 @@ void Caller::note_exit(const Worker& worker, const Child::End& end) {
                 {.call = running.mapped(),
                  .request = sent.call.request,
                  .status = result.http_status,
-                 .cells = cells_of_answer(trial_.gate.http_reply(worker.client))});
+                 .cells = cells_of_answer(*trial_.gate.http_reply(worker.client))});
         result.is_retried_in_vain = !failure.empty() && retries_ == timing::retry_delays.size();
         update_failure();
     } else {

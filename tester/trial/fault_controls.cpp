@@ -16,7 +16,7 @@ Injector::Controls::Controls(Injector& injector, const WorkerFault& fault, Conne
       server_(fault.site == WorkerFault::Site::consumer_step ||
                       fault.site == WorkerFault::Site::consumer_work
                   ? trial_.broker_of(worker)
-                  : *trial_.gate.find(id)->server) {}
+                  : *trial_.gate.at(id).server) {}
 
 Injector::Controls::Controls(Injector& injector, const WorkerFault& fault)
     : injector_(injector),
@@ -26,7 +26,7 @@ Injector::Controls::Controls(Injector& injector, const WorkerFault& fault)
       server_(trial_.servers.entry()) {}
 
 bool Injector::Controls::is_executed() const {
-    return trial_.gate.find(id_)->state != Gate::Connection::State::reading;
+    return trial_.gate.at(id_).state != Gate::Connection::State::reading;
 }
 
 void Injector::Controls::execute() {
@@ -77,7 +77,7 @@ void Injector::Controls::fail_over() {
         if (!worker.child) continue;
         if (!worker.waiting.empty()) trial_.disturb(worker);
         for (const ConnectionId id : gate.connections_of(worker.client))
-            if (gate.find(id)->server == &server_) gate.cut(id);
+            if (gate.at(id).server == &server_) gate.cut(id);
     }
     server_.roll_back();
     injector_.ledger_.relocate();
@@ -119,7 +119,7 @@ void Injector::Controls::kill_twice() {
 }
 
 void Injector::Controls::kill_sender() {
-    const pid_t sender = WorkerPool::sender_of(worker_, *trial_.gate.find(id_));
+    const pid_t sender = WorkerPool::sender_of(worker_, trial_.gate.at(id_));
     if (sender == 0) return kill();
     ::kill(sender, SIGKILL);
     worker_.child->threads().forget_sleep();
@@ -142,13 +142,14 @@ void Injector::Controls::silence() {
     bool has_written = false;
     if (!is_idle && !is_executed()) {
         // It is worse if the broker has handed out a message, and if it has not heard the rest.
-        has_written = gate.request(id_)->meaning != model::Request::Meaning::reads;
+        const model::Request* const request = gate.request(id_);
+        has_written = request && request->meaning != model::Request::Meaning::reads;
         if (!has_written) execute();
     }
     for (Worker& worker : trial_.pool.workers()) {
         if (!worker.child || (!is_idle && &worker != &worker_)) continue;
         for (const ConnectionId id : gate.connections_of(worker.client))
-            if (gate.find(id)->server == &server_)
+            if (gate.at(id).server == &server_)
                 injector_.silent_.add(id, worker, SilentSockets::Peer::gone,
                                       has_written && id == id_);
         trial_.disturb(worker);
@@ -164,7 +165,7 @@ void Injector::Controls::ignore() {
 
 void Injector::Controls::hold_reply() {
     std::optional<HeldReply>& held = injector_.held_reply_;
-    if (held && trial_.gate.find(held->connection)) trial_.gate.answer(held->connection);
+    if (held) trial_.gate.answer(held->connection);
     held = {&server_, fault_.name, id_, trial_.now()};
     // The worker's own timeout follows the machine's clock, so the servers' must do so too.
     trial_.plan.clock = Clock::runs;

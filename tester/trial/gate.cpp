@@ -15,6 +15,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/ensure.h"
 #include "tester/history/rows.h"
 #include "tester/process/child.h"
 #include "tester/process/not_testable.h"
@@ -30,8 +31,6 @@ using State = Gate::Connection::State;
 
 constexpr std::size_t max_connections = 400;
 constexpr std::size_t max_bytes_per_trial = 8 * max_input_bytes;
-/// With room for the headers and the sizes of chunks.
-constexpr std::size_t max_kept_reply_bytes = 2 * max_answer_bytes;
 
 bool would_block() { return errno == EAGAIN || errno == EINTR; }
 
@@ -125,6 +124,39 @@ void Gate::remove_client(ClientId client) {
     if (client == tapped_) tap_.reset();
 }
 
+bool Gate::has_call_in_flight() const {
+    return std::ranges::any_of(sockets_, [](const auto& each) {
+        const Socket& socket = each.second;
+        return socket.state == State::running && !socket.has_left &&
+               socket.server->leads_to_service();
+    });
+}
+
+std::string Gate::unparsed_text(const Socket& socket, const std::string& what) const {
+    return fmt::format("the connection from {} to {} has {}",
+                       is_tapped(socket) ? "the flow" : clients_.at(socket.client).log->worker(),
+                       socket.server->leads_to_service()
+                           ? fmt::format("port {}", socket.server_port)
+                           : std::string(socket.server->name()),
+                       what);
+}
+
+std::set<std::string> Gate::unparsed() const {
+    std::set<std::string> all = unparsed_;
+    for (const auto& [id, socket] : sockets_)
+        if (const std::string what = socket.server->unparsed(id); !what.empty())
+            all.insert(unparsed_text(socket, what));
+    return all;
+}
+
+void Gate::expect_whole_requests() {
+    for (const auto& [id, socket] : sockets_)
+        if (socket.state == State::reading && !socket.has_left &&
+            socket.server->leads_to_service() && socket.server->buffered(id) > 0 &&
+            socket.server->request(id) == nullptr)
+            unparsed_.insert(unparsed_text(socket, "a request that never ends"));
+}
+
 std::set<std::string> Gate::failed_handshakes() const {
     std::set<std::string> servers;
     for (const auto& [server, has_worked] : handshakes_)
@@ -192,6 +224,7 @@ void Gate::add_skipped_time(Moment::duration time) {
 }
 
 void Gate::poll(std::chrono::microseconds timeout, const std::vector<int>& others) {
+    closed_.clear();
     std::vector<::pollfd> events;
     std::vector<ConnectionId> ids;
     std::set<model::Server*> servers;
@@ -344,7 +377,7 @@ void Gate::hear_server(ConnectionId id) try {
     }
     send(id, {});
 } catch (const ProtocolViolation& violation) {
-    refuse(sockets_.at(id).client, violation.what());
+    refuse(at(id).client, violation.what());
 }
 
 std::vector<ConnectionId> Gate::connections_of(ClientId client) const {
@@ -365,18 +398,37 @@ const Gate::Connection* Gate::find(ConnectionId id) const {
     return found == sockets_.end() ? nullptr : &found->second;
 }
 
+const Gate::Connection& Gate::at(ConnectionId id) const {
+    if (const Connection* const connection = find(id)) return *connection;
+    sim::ensure(closed_.contains(id), "no part keeps a closed connection beyond the next poll");
+    return closed_.at(id);
+}
+
+Gate::Socket* Gate::open_socket(ConnectionId id) {
+    const auto found = sockets_.find(id);
+    return found == sockets_.end() ? nullptr : &found->second;
+}
+
 const model::Request* Gate::request(ConnectionId id) try {
-    Socket& socket = sockets_.at(id);
+    if (!open_socket(id)) return nullptr;
+    Socket& socket = *open_socket(id);
     if (socket.state != State::reading || socket.is_closing) return nullptr;
     const model::Request* const request = socket.server->request(id);
-    if (request && is_tapped(socket) && !tap_->admits(id, socket.route, *request)) return nullptr;
+    const model::http::Request* const http = request && socket.server->leads_to_service()
+                                                 ? http_request_of(*socket.server, id)
+                                                 : nullptr;
+    if (request && is_tapped(socket)) {
+        if (!http && request->role == model::Request::Role::ordinary)
+            unparsed_.insert(
+                unparsed_text(socket, "requests that are not HTTP/1, and so cannot be operations"));
+        if (!tap_->admits(id, socket.route, http, request->texts.at(0))) return nullptr;
+    }
     if (request && (socket.number == 0 || socket.identity != request->identity)) {
         socket.identity = request->identity;
         socket.number = ++last_request_;
         socket.asked_at = time_.now();
         socket.skipped = {};
-        if (socket.server->leads_to_service() && starts_http_call(*request))
-            clients_.at(socket.client).http_status = no_http_reply;
+        if (http) clients_.at(socket.client).http_status = no_http_reply;
     }
     if (!request) socket.number = 0;
     if (!request && socket.has_left) {
@@ -385,12 +437,15 @@ const model::Request* Gate::request(ConnectionId id) try {
     }
     return request;
 } catch (const ProtocolViolation& violation) {
-    refuse(sockets_.at(id).client, violation.what());
+    refuse(at(id).client, violation.what());
 }
 
 void Gate::execute(ConnectionId id) try {
-    Socket& socket = sockets_.at(id);
-    socket.request = *socket.server->request(id);
+    if (!open_socket(id)) return;
+    Socket& socket = *open_socket(id);
+    const model::Request* const request = socket.server->request(id);
+    sim::ensure(request != nullptr, "only a request that has arrived is executed");
+    socket.request = *request;
     if (is_tapped(socket)) tap_->note_sent(id);
     socket.server->execute(id);
     auto reply = socket.server->reply(id);
@@ -401,26 +456,25 @@ void Gate::execute(ConnectionId id) try {
 }
 
 void Gate::answer(ConnectionId id) {
-    Socket& socket = sockets_.at(id);
+    if (!open_socket(id)) return;
+    Socket& socket = *open_socket(id);
     socket.state = State::reading;
     socket.number = 0;
-    if (socket.server->leads_to_service() && !socket.has_left)
-        if (const auto status = http_status_of(socket.reply)) {
-            Client& client = clients_.at(socket.client);
-            client.http_status = *status;
-            client.http_reply.clear();
-            client.http_connection = id;
+    if (const auto reply =
+            socket.server->leads_to_service() ? http_reply_of(*socket.server, id) : nullptr) {
+        if (is_tapped(socket)) tap_->note_reply(id, reply);
+        if (Client& client = clients_.at(socket.client); !socket.has_left) {
+            client.http_status = reply->status;
+            client.http_reply = reply;
         }
+    }
     send(id, std::exchange(socket.reply, {}));
 }
 
 void Gate::send(ConnectionId id, const model::Response& reply) {
     Socket& socket = sockets_.at(id);
     socket.tls.send(reply.bytes);
-    if (is_tapped(socket)) tap_->note_reply(id, reply);
     if (tap_ && reply.changed_data && !socket.server->leads_to_service()) tap_->note_change();
-    if (Client& client = clients_.at(socket.client); client.http_connection == id)
-        client.http_reply.append(reply.bytes, 0, max_kept_reply_bytes - client.http_reply.size());
     // A service that is down closes the connection before any request can be read.
     if (reply.closes && socket.server->leads_to_service() && socket.asked_at == Moment() &&
         !socket.has_left)
@@ -446,7 +500,8 @@ void Gate::send(ConnectionId id, const model::Response& reply) {
 }
 
 void Gate::signal_on_input(ConnectionId id, pid_t group, int signal) {
-    Socket& socket = sockets_.at(id);
+    if (!open_socket(id)) return;
+    Socket& socket = *open_socket(id);
     const int before = std::exchange(socket.signal, signal);
     if (before == signal) return;
     const int descriptor = socket.descriptor.get();
@@ -457,26 +512,34 @@ void Gate::signal_on_input(ConnectionId id, pid_t group, int signal) {
 }
 
 void Gate::cut(ConnectionId id) {
-    reset_on_close(sockets_.at(id).descriptor);
+    if (!open_socket(id)) return;
+    reset_on_close(open_socket(id)->descriptor);
     close(id);
 }
 
-Descriptor Gate::abandon(ConnectionId id) {
-    Socket socket = std::move(sockets_.extract(id).mapped());
-    stop_signals(socket.descriptor);
+Gate::Socket& Gate::retire(ConnectionId id) {
+    Socket& socket = closed_.insert(sockets_.extract(id)).position->second;
+    // Another job may have just forked. Its child then keeps the socket open for a moment, and a
+    // write would stop the client with nobody left to resume it.
+    if (socket.signal != 0) stop_signals(socket.descriptor);
     note_signal(socket);
+    if (const std::string what = socket.server->unparsed(id); !what.empty())
+        unparsed_.insert(unparsed_text(socket, what));
+    return socket;
+}
+
+Descriptor Gate::abandon(ConnectionId id) {
+    if (!open_socket(id)) return Descriptor();
+    Socket& socket = retire(id);
     socket.server->abandon(id);
     return std::move(socket.descriptor);
 }
 
 void Gate::close(ConnectionId id) {
-    // Another job may have just forked. Its child then keeps the socket open for a moment, and a
-    // write would stop the client with nobody left to resume it.
-    if (sockets_.at(id).signal != 0) stop_signals(sockets_.at(id).descriptor);
-    note_signal(sockets_.at(id));
-    if (sockets_.at(id).tls.is_in_handshake()) handshakes_.emplace(sockets_.at(id).server, false);
-    sockets_.at(id).server->close(id);
-    sockets_.erase(id);
+    Socket& socket = retire(id);
+    if (socket.tls.is_in_handshake()) handshakes_.emplace(socket.server, false);
+    const Descriptor descriptor = std::move(socket.descriptor);
+    socket.server->close(id);
 }
 
 void Gate::next_trial() {

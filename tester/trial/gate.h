@@ -28,6 +28,9 @@ namespace redeliver::tester {
 ///
 /// Every client has its own loopback ports, so a connection always shows which process made it.
 /// Members throw NotTestable, with the client's name, when a client violates a protocol or a limit.
+///
+/// A connection may close in any call that takes its id, even in `request`. So every such member
+/// accepts a connection that has closed, and then does nothing.
 class Gate {
 public:
     struct Connection {
@@ -84,8 +87,17 @@ public:
     bool has_connected(ClientId client, const model::Server& server) const;
     /// As `ApplicationResult::http_status`.
     std::uint32_t http_status(ClientId client) const { return clients_.at(client).http_status; }
-    /// The start of the last HTTP reply that a service has sent to the client.
-    const std::string& http_reply(ClientId client) const { return clients_.at(client).http_reply; }
+    /// The last HTTP reply that a service has sent to the client, or null.
+    const model::http::Reply* http_reply(ClientId client) const {
+        return clients_.at(client).http_reply.get();
+    }
+    /// Whether a client waits for the reply of a service.
+    bool has_call_in_flight() const;
+
+    /// One sentence for each connection with bytes that its server could not parse.
+    std::set<std::string> unparsed() const;
+    /// Call it when no client has more to send. The start of a request then counts as unparsed.
+    void expect_whole_requests();
 
     /// The tap decides on the client's requests to services, until the client is removed.
     void tap(ClientId client, std::shared_ptr<FlowTap> tap) {
@@ -127,8 +139,11 @@ public:
     std::vector<ConnectionId> connections_of(ClientId client) const;
     /// Null if it has been closed.
     const Connection* find(ConnectionId id) const;
+    /// A connection that has closed keeps its last state and its address until the next poll.
+    const Connection& at(ConnectionId id) const;
 
-    /// The request that waits to be executed, or null. It may close a connection that has ended.
+    /// The request that waits to be executed, or null. It closes a connection whose client has
+    /// left.
     const model::Request* request(ConnectionId id);
     void execute(ConnectionId id);
     /// Sends the reply.
@@ -180,9 +195,7 @@ private:
         std::map<int, std::function<void()>> watched = {};
         std::size_t received = 0;
         std::uint32_t http_status = 0;
-        std::string http_reply = {};
-        /// The rest of that reply comes on this connection.
-        ConnectionId http_connection{};
+        std::shared_ptr<const model::http::Reply> http_reply = {};
         std::optional<std::vector<Input>> input = {};
         bool was_signalled = false;
 
@@ -190,6 +203,11 @@ private:
         void update_listening(const Listener& listener) const;
     };
 
+    /// Null if it has been closed.
+    Socket* open_socket(ConnectionId id);
+    std::string unparsed_text(const Socket& socket, const std::string& what) const;
+    /// Takes the socket out of service, and returns it.
+    Socket& retire(ConnectionId id);
     void accept(ClientId client);
     void accept(ClientId client, Listener& listener);
     void read(ConnectionId id, bool has_hung_up);
@@ -207,6 +225,9 @@ private:
     std::unique_ptr<bridge::CertificateAuthority> authority_;
     std::map<ClientId, Client> clients_;
     std::map<ConnectionId, Socket> sockets_;
+    /// Those that have closed since the last poll.
+    std::map<ConnectionId, Socket> closed_;
+    std::set<std::string> unparsed_;
     std::set<std::uint16_t> ports_;
     ClientId tapped_{};
     std::shared_ptr<FlowTap> tap_;

@@ -120,7 +120,7 @@ void Injector::inject(const WorkerFault& fault, ConnectionId id, Worker& worker)
         return fault.before(controls);
     }
     if (fault.if_executed == WorkerFault::IfExecuted::needs_undo &&
-        trial_.gate.find(id)->state == Gate::Connection::State::reading)
+        trial_.gate.at(id).state == Gate::Connection::State::reading)
         controls.server().checkpoint();
     controls.execute();
 }
@@ -187,7 +187,7 @@ std::optional<std::string> Injector::attend() {
         const HeldReply held = *std::exchange(held_reply_, std::nullopt);
         held.server->heal(held.name);
         trial_.progress.moved = trial_.now();
-        if (connection) trial_.gate.answer(held.connection);
+        trial_.gate.answer(held.connection);
     }
     return "the idle threshold, to end a slow reply";
 }
@@ -224,10 +224,9 @@ void Injector::pause(ConnectionId id, Worker& worker) {
                            trial_.progress.skipped};
     trial_.progress.jumps_in_pause = 0;
     // A push is on its way already, so the worker has it when it wakes up.
-    if (const Gate::Connection& connection = *gate.find(id);
-        trial_.servers.style_of(*connection.server).pushes &&
-        connection.state == Gate::Connection::State::reading &&
-        gate.request(id)->meaning == model::Request::Meaning::reads) {
+    if (const model::Request* const request =
+            trial_.servers.style_of(*gate.at(id).server).pushes ? gate.request(id) : nullptr;
+        request && request->meaning == model::Request::Meaning::reads) {
         gate.execute(id);
         finish_request_(id, worker);
         gate.answer(id);
@@ -261,7 +260,7 @@ void Injector::continue_resumed() {
     for (Worker& worker : trial_.pool.workers()) {
         if (!worker.child || !worker.resumed_at) continue;
         const auto is_unanswered = [&](ConnectionId id) {
-            return trial_.gate.find(id)->number != 0 && std::ranges::count(worker.waiting, id) == 0;
+            return trial_.gate.at(id).number != 0 && std::ranges::count(worker.waiting, id) == 0;
         };
         if (trial_.now() - *worker.resumed_at < timing::resume_reply &&
             std::ranges::any_of(trial_.gate.connections_of(worker.client), is_unanswered))
@@ -305,7 +304,7 @@ bool Injector::has_running_query() const {
     for (const Worker& worker : trial_.pool.workers())
         for (const ConnectionId id :
              worker.child ? trial_.gate.connections_of(worker.client) : std::vector<ConnectionId>())
-            if (const Gate::Connection& connection = *trial_.gate.find(id);
+            if (const Gate::Connection& connection = trial_.gate.at(id);
                 connection.state == Gate::Connection::State::running && requests_.of(id).step &&
                 !connection.server->leads_to_service() &&
                 !trial_.servers.is_broker(*connection.server))
@@ -358,8 +357,7 @@ void Injector::end_all() {
     trial_.gate.end_outage();
     silent_.reset_all();
     if (server_fault_) server_fault_->server->heal(server_fault_->name);
-    if (held_reply_ && trial_.gate.find(held_reply_->connection))
-        trial_.gate.answer(held_reply_->connection);
+    if (held_reply_) trial_.gate.answer(held_reply_->connection);
     trial_.pool.prefer_last_replica(false);
     for (Worker& worker : trial_.pool.workers()) {
         // Its group would wait for it in the next trial. An application gets time for that.
@@ -379,7 +377,7 @@ void Injector::end_all() {
 std::size_t Injector::connections_to(const Worker& worker, const model::Server& server) const {
     return static_cast<std::size_t>(std::ranges::count_if(
         trial_.gate.connections_of(worker.client),
-        [&](ConnectionId id) { return trial_.gate.find(id)->server == &server; }));
+        [&](ConnectionId id) { return trial_.gate.at(id).server == &server; }));
 }
 
 std::vector<PlannedFault> injected_faults(const TrialPlan& plan) {

@@ -32,7 +32,7 @@ bool JobBacklog::is_fetch(ConnectionId id) const {
         return worker.child && worker.service == trial_.plan.fault.value().at.service &&
                std::ranges::count(gate.connections_of(worker.client), id) > 0;
     };
-    if (gate.find(id)->state != Gate::Connection::State::reading ||
+    if (gate.at(id).state != Gate::Connection::State::reading ||
         std::ranges::none_of(trial_.pool.workers(), is_its_sender))
         return false;
     const model::Request* const request = gate.request(id);

@@ -20,7 +20,7 @@ std::uint32_t KillStates::before(ConnectionId id, const Worker& worker) {
         stretch.has_open_file = can_write_a_file(worker.child->processes());
     context_.pool.find_other_servers(false);
     const auto is_under_way = [&](ConnectionId other) {
-        return other != id && context_.gate.find(other)->state != Gate::Connection::State::reading;
+        return other != id && context_.gate.at(other).state != Gate::Connection::State::reading;
     };
     if (stretch.has_open_file || !context_.pool.other_servers().empty() ||
         std::ranges::any_of(context_.gate.connections_of(worker.client), is_under_way))
@@ -41,7 +41,7 @@ std::uint32_t KillStates::before(ConnectionId id, const Worker& worker) {
 std::uint32_t KillStates::after(ConnectionId id, const Worker& worker, bool is_step,
                                 bool leaves_trace) {
     if (!is_needed_) return 0;
-    const Gate::Connection& connection = *context_.gate.find(id);
+    const Gate::Connection& connection = context_.gate.at(id);
     Stretch& own = stretches_[worker.client];
     if (leaves_trace) own.number = 0;
     if (connection.request.role == model::Request::Role::ordinary) {

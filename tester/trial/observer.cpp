@@ -77,7 +77,7 @@ std::optional<Snapshot::Running> Observer::running_request() {
     for (const Worker& worker : trial_.pool.workers()) {
         if (!worker.is_served()) continue;
         for (const ConnectionId id : trial_.gate.connections_of(worker.client)) {
-            const Gate::Connection& connection = *trial_.gate.find(id);
+            const Gate::Connection& connection = trial_.gate.at(id);
             if (connection.state != Gate::Connection::State::running) continue;
             const Exchange& exchange = from_.requests.of(id);
             // A request to join a group waits for the other members, and so for their timers.
@@ -129,7 +129,7 @@ bool Observer::add(const Look& look, Snapshot& snapshot) {
         Snapshot::Running& request = snapshot.running.value();
         request.has_checked_lock = true;
         request.waits_for_lock =
-            trial_.gate.find(request.connection)->server->waits_for_lock(request.connection);
+            trial_.gate.at(request.connection).server->waits_for_lock(request.connection);
         break;
     }
     case Look::Fact::clock:

@@ -102,7 +102,7 @@ void PublishCommand::execute_and_compare(ConnectionId id, const model::Request& 
         named.empty() && !is_shared_ ? entry.places() : std::vector<model::Place>();
     const std::size_t queued = named.empty() ? queued_items(entry.places()) : 0;
     trial_.gate.execute(id);
-    const Gate::Connection& connection = *trial_.gate.find(id);
+    const Gate::Connection& connection = trial_.gate.at(id);
     has_epilogue_ |= !connection.reply.changed_data;
     if (!connection.reply.changed_data) return;
     if (named.empty()) {
@@ -130,14 +130,13 @@ void PublishCommand::execute_requests() {
                 execute_and_compare(id, *request);
             else
                 gate.execute(id);
-            const bool has_written = gate.find(id)->reply.changed_data;
-            const std::string name = gate.find(id)->request.name;
+            const bool has_written = gate.at(id).reply.changed_data;
+            const std::string name = gate.at(id).request.name;
             // It stops before it reads the reply, so its next message gets the next trial's time.
             if (has_written_all()) program().child->signal(SIGSTOP);
             gate.answer(id);
             // A command that does not wait for replies has made its later messages too early.
-            if (const model::Request* const next =
-                    has_written_all() && gate.find(id) ? gate.request(id) : nullptr;
+            if (const model::Request* const next = has_written_all() ? gate.request(id) : nullptr;
                 next != nullptr &&
                 (next->name == name || next->role == model::Request::Role::setup))
                 trial_.shared_publisher.give_up();

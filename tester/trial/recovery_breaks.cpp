@@ -9,7 +9,7 @@ void RecoveryBreaks::begin(model::Server& server) {
         if (!worker.child) continue;
         broken_[worker.client] = {};
         for (const ConnectionId id : gate.connections_of(worker.client)) {
-            if (gate.find(id)->server != &server) continue;
+            if (gate.at(id).server != &server) continue;
             gate.cut(id);
             std::erase(worker.waiting, id);
         }
@@ -20,7 +20,7 @@ void RecoveryBreaks::begin(model::Server& server) {
 
 bool RecoveryBreaks::breaks_at(ConnectionId id, Worker& worker, const model::Request& request) {
     const auto names = broken_.find(worker.client);
-    if (trial_.gate.find(id)->server != server_ || names == broken_.end() ||
+    if (trial_.gate.at(id).server != server_ || names == broken_.end() ||
         request.role == model::Request::Role::waiting || !names->second.insert(request.name).second)
         return false;
     trial_.record.last_breaks[worker.name] = request.name;

@@ -17,7 +17,7 @@ constexpr std::size_t max_shapes = 10'000;
 }  // namespace
 
 void Requests::observe(ConnectionId id, Worker& worker, const model::Request& request) {
-    const Gate::Connection& connection = *trial_.gate.find(id);
+    const Gate::Connection& connection = trial_.gate.at(id);
     exchanges_[id] = {.number = connection.number, .shape = shape_of(request)};
     if (worker.stack_log && trial_.servers.style_of(*connection.server).pushes &&
         request.meaning == Meaning::reads) {
@@ -61,20 +61,25 @@ void Requests::observe_service(const model::Server& server, const Worker& worker
         trial_.pool.set_broker(worker.service, server);
 }
 
-/// A fault at a statement that only prepares the next one shows nothing new.
-bool Requests::may_be_work(const Worker& worker, const model::Request& request) const {
-    static const std::set<std::string, std::less<>> preparations = {
-        "BEGIN", "DEALLOCATE", "DISCARD", "LISTEN", "RELEASE",
-        "RESET", "SAVEPOINT",  "SET",     "SHOW",   "USE"};
+/// Whether the request comes from a service that has started, in a trial that gives it work.
+bool Requests::is_at_work(const Worker& worker, const model::Request& request) const {
     if (trial_.plan.only_watches_schedule()) return false;
-    const bool has_key = !request.target.empty();
     // A scheduler may catch up on a run as soon as it starts.
     const bool catches_up = !worker.is_ready && trial_.setup.is_scheduled &&
                             trial_.seen.requests.is_scheduled(shape_of(request));
     // A consumer that has restarted may get its message before anybody has seen it rest.
     return (worker.is_ready || worker.has_read || catches_up) && !worker.is_request &&
-           request.role == RequestRole::ordinary &&
-           (has_key || !preparations.contains(request.name));
+           request.role == RequestRole::ordinary;
+}
+
+/// A fault at a statement that only prepares the next one shows nothing new. If it turns out to
+/// commit something, as MySQL's `SET autocommit=1` does, it becomes a late step.
+bool Requests::may_be_work(const Worker& worker, const model::Request& request) const {
+    static const std::set<std::string, std::less<>> preparations = {
+        "BEGIN", "DEALLOCATE", "DISCARD", "LISTEN", "RELEASE",
+        "RESET", "SAVEPOINT",  "SET",     "SHOW",   "USE"};
+    return is_at_work(worker, request) &&
+           (!request.target.empty() || !preparations.contains(request.name));
 }
 
 void Requests::check_guess(const model::Server& server, const model::Request& request) const {
@@ -152,7 +157,7 @@ void Requests::attribute(ConnectionId id, const Worker& worker, const model::Req
 }
 
 bool Requests::keeps_waiting(ConnectionId id, Worker& worker, const model::Request& request) {
-    const Gate::Connection& connection = *trial_.gate.find(id);
+    const Gate::Connection& connection = trial_.gate.at(id);
     worker.last_waiting = trial_.now();
     worker.has_read |= !worker.style.has_groups;
     trial_.calibration.blocks = true;
@@ -202,8 +207,8 @@ bool Requests::is_step(ConnectionId id, const Worker& worker, const model::Reque
 }
 
 bool Requests::is_late_step(ConnectionId id, const Worker& worker, const Messages& moved) {
-    const model::Request& request = trial_.gate.find(id)->request;
-    const model::Response& reply = trial_.gate.find(id)->reply;
+    const model::Request& request = trial_.gate.at(id).request;
+    const model::Response& reply = trial_.gate.at(id).reply;
     RequestHistory& history = trial_.seen.requests;
     Exchange& exchange = exchanges_.at(id);
     Messages messages = exchange.messages;
@@ -214,8 +219,10 @@ bool Requests::is_late_step(ConnectionId id, const Worker& worker, const Message
             (!reply.changed_data && last->second.last_reply == masked(reply.content)))
             return false;
     } else if (trial_.setup.is_application()) {
-        if (!may_be_work(worker, request) || !history.is_background(exchange.shape) ||
-            history.is_idle_reply(exchange.shape, reply))
+        const bool is_background = history.is_background(exchange.shape);
+        if (is_background && history.is_idle_reply(exchange.shape, reply)) return false;
+        if (reply.changed_data ? !is_at_work(worker, request)
+                               : !is_background || !may_be_work(worker, request))
             return false;
         messages = {1};
     } else if (messages = moved; messages.empty()) {
@@ -262,7 +269,7 @@ void Requests::note_watched(const std::string& shape, const model::Response& rep
 }
 
 void Requests::count_skipped(ConnectionId id, Worker& worker) {
-    const Gate::Connection& connection = *trial_.gate.find(id);
+    const Gate::Connection& connection = trial_.gate.at(id);
     const model::Request& request = connection.request;
     const Exchange& exchange = exchanges_.at(id);
     Calibration& known = trial_.calibration;
@@ -320,6 +327,20 @@ void Requests::count_skipped(ConnectionId id, Worker& worker) {
     else if (!is_named)
         history.add_skipped(inferred_name(request),
                             is_background ? Skipped::background : Skipped::no_message);
+}
+
+void Requests::note_write_without_step(ConnectionId id, const Worker& worker) {
+    const Gate::Connection& connection = trial_.gate.at(id);
+    const Exchange& exchange = exchanges_.at(id);
+    // Among several messages, a write that names none cannot be a step. It is one in a trial with a
+    // single message.
+    const bool could_be_step = trial_.setup.is_application() || ledger_.is_single();
+    if (could_be_step && trial_.is_baseline() && ledger_.has_messages() &&
+        is_at_work(worker, connection.request) &&
+        !trial_.seen.requests.is_background(exchange.shape))
+        trial_.seen.writes_without_step.insert(
+            Step{.command = name_of(exchange, connection.request), .service = worker.service}
+                .name());
 }
 
 Step Requests::last_step(const Exchange& exchange, const Worker& worker,

@@ -55,6 +55,8 @@ public:
     bool is_late_step(ConnectionId id, const Worker& worker, const Messages& moved);
     /// For an executed request that was no step.
     void count_skipped(ConnectionId id, Worker& worker);
+    /// The same for one that has changed data. The result names it, unless it is background.
+    void note_write_without_step(ConnectionId id, const Worker& worker);
 
     /// Numbers the next step of this name.
     Step next_step(const Exchange& exchange, const Worker& worker, const model::Request& request);
@@ -78,6 +80,7 @@ private:
     void check_guess(const model::Server& server, const model::Request& request) const;
     void observe_service(const model::Server& server, const Worker& worker,
                          const model::Request& request);
+    bool is_at_work(const Worker& worker, const model::Request& request) const;
     bool may_be_work(const Worker& worker, const model::Request& request) const;
     void note_watched(const std::string& shape, const model::Response& reply);
     void note_claim(Worker& worker, const model::Request& request);

@@ -12,7 +12,7 @@
 namespace redeliver::tester {
 
 void SilentSockets::add(ConnectionId id, Worker& worker, Peer peer, bool has_written) {
-    const Gate::Connection& connection = *trial_.gate.find(id);
+    const Gate::Connection& connection = trial_.gate.at(id);
     const TcpTimeouts timeouts =
         tcp_timeouts_of(worker.child->processes(), connection.client_port, connection.server_port);
     Socket& socket =

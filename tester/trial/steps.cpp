@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "tester/trial/write_trap.h"
 
 namespace redeliver::tester {
@@ -27,7 +29,7 @@ const WorkerFault* Steps::begin(ConnectionId id, Worker& worker, const model::Re
                                 Timing timing) {
     Exchange& exchange = requests_.of(id);
     Progress& progress = trial_.progress;
-    const model::Server& server = *trial_.gate.find(id)->server;
+    const model::Server& server = *trial_.gate.at(id).server;
     const Step step = requests_.next_step(exchange, worker, request);
     // An idle worker polls for as long as its start-up is watched.
     if (step.message == 0 && step.occurrence > 1) return nullptr;
@@ -43,7 +45,7 @@ const WorkerFault* Steps::begin(ConnectionId id, Worker& worker, const model::Re
     traits.is_for_broker = trial_.servers.is_broker(server);
     traits.is_unconfirmed = request.is_unconfirmed;
     traits.is_from_temporary_queue = request.is_from_temporary_queue;
-    if (step.message > 0) note_role(traits, worker, *trial_.gate.find(id));
+    if (step.message > 0) note_role(traits, worker, trial_.gate.at(id));
     note_catching_up(step);
     if (!exchange.stacks.empty()) trial_.record.stacks[step] = exchange.stacks;
     add_server_faults(traits, server, worker, request, step.message > 0);
@@ -163,7 +165,7 @@ std::vector<Step> Steps::addresses_of(const Step& step, const Exchange& exchange
 void Steps::finish(ConnectionId id, Worker& worker, const Locations& before,
                    const Messages& moved) {
     if (trial_.setup.is_application()) return finish_in_application(id, worker);
-    const Gate::Connection& connection = *trial_.gate.find(id);
+    const Gate::Connection& connection = trial_.gate.at(id);
     const model::Request& request = connection.request;
     const Exchange& exchange = requests_.of(id);
     const Step& step = *exchange.step;
@@ -188,9 +190,10 @@ void Steps::finish(ConnectionId id, Worker& worker, const Locations& before,
         const auto hold = worker.in_hand.find(message);
         if (hold != worker.in_hand.end() && hold->second.is_outdated && !is_fetch &&
             connection.reply.changed_data)
-            return trial_.give_up(
+            return trial_.give_up(fmt::format(
                 "a worker was still processing a message after redeliver had taken it for idle and "
-                "skipped time");
+                "skipped time: if a job takes longer than {} s, raise --patience above that time",
+                trial_.setup.patience.count()));
         settles_any |= follow_message(message, id, worker, before, is_fetch);
     }
 
@@ -222,7 +225,7 @@ void Steps::finish_in_application(ConnectionId id, Worker& worker) {
     using Meaning = model::Request::Meaning;
     // A loop over many rows would cost a trial for each row and each kind of fault.
     constexpr std::uint32_t most_occurrences = 10;
-    const Gate::Connection& connection = *trial_.gate.find(id);
+    const Gate::Connection& connection = trial_.gate.at(id);
     const Meaning meaning = connection.request.meaning;
     const Step& step = requests_.of(id).step.value();
     StepTraits& traits = trial_.record.traits.at(step);
@@ -242,7 +245,7 @@ void Steps::finish_in_application(ConnectionId id, Worker& worker) {
 bool Steps::follow_message(std::uint32_t message, ConnectionId id, Worker& worker,
                            const Locations& before, bool is_fetch) {
     using Kind = Event::Kind;
-    const model::Request& request = trial_.gate.find(id)->request;
+    const model::Request& request = trial_.gate.at(id).request;
     const Step& step = *requests_.of(id).step;
     const bool departs =
         !before.empty() &&
@@ -324,7 +327,7 @@ void Steps::note_holder(Worker& worker, std::uint32_t message, bool is_fetch, bo
 }
 
 void Steps::note_progress(ConnectionId id, Worker& worker) {
-    const Gate::Connection& connection = *trial_.gate.find(id);
+    const Gate::Connection& connection = trial_.gate.at(id);
     const Exchange& exchange = requests_.of(id);
     Progress& progress = trial_.progress;
     if (connection.reply.changed_data) {

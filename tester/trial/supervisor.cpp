@@ -43,7 +43,7 @@ void Supervisor::replace(Worker& worker) {
 void Supervisor::check_for_exits() {
     Gate& gate = trial_.gate;
     const auto has_request = [&](ConnectionId id) {
-        const model::Request* const request = gate.find(id) ? gate.request(id) : nullptr;
+        const model::Request* const request = gate.request(id);
         return request && request->role != model::Request::Role::waiting;
     };
     for (Worker& worker : trial_.pool.workers()) {

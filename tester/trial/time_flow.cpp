@@ -106,7 +106,7 @@ void TimeFlow::look_at(Program& program, ClientId client, bool is_ready) {
 bool TimeFlow::has_reply_due(const Worker& worker) {
     Gate& gate = trial_.gate;
     return std::ranges::any_of(worker.waiting, [&](ConnectionId id) {
-        const model::Request* const request = gate.find(id) ? gate.request(id) : nullptr;
+        const model::Request* const request = gate.request(id);
         return request != nullptr && request->role != model::Request::Role::waiting;
     });
 }
@@ -117,7 +117,7 @@ bool TimeFlow::is_real_server_working() {
     for (const Worker& worker : trial_.pool.workers())
         if (worker.child)
             for (const ConnectionId id : trial_.gate.connections_of(worker.client))
-                if (const Gate::Connection& connection = *trial_.gate.find(id);
+                if (const Gate::Connection& connection = trial_.gate.at(id);
                     connection.state == Gate::Connection::State::running &&
                     !connection.server->has_own_clock())
                     return true;
@@ -217,7 +217,7 @@ Milliseconds TimeFlow::next_timer(bool counts_servers) {
         add(worker);
         for (const ConnectionId id : worker.waiting)
             if (const auto timeout = trial_.timeout_of(id)) {
-                const Gate::Connection& connection = *trial_.gate.find(id);
+                const Gate::Connection& connection = trial_.gate.at(id);
                 next = std::min(
                     next, *timeout - (trial_.now() - connection.asked_at) - connection.skipped);
             }

@@ -130,6 +130,22 @@ std::map<std::string, Milliseconds> Timekeeper::later_timers() const {
     return left;
 }
 
+/// No message shows whether a service that is awake is at work. It may compute for seconds, as
+/// when it hashes a password, and a jump would then fire its own timeouts and its caller's.
+bool Timekeeper::may_be_computing(const Worker& worker, const Wakefulness& awake,
+                                  std::int64_t polls) {
+    const std::chrono::seconds patience = trial_.setup.patience;
+    const bool has_caller = trial_.gate.has_call_in_flight();
+    if (has_caller && trial_.quiet() < patience) return true;
+    // Another thread may go on polling meanwhile, but it sleeps between its polls.
+    const bool only_polls = awake.is_polling && awake.waited < polls * timing::polling_spin;
+    if (worker.is_spinning || only_polls || awake.is_outage) return false;
+    constexpr int patience_factor = 3;
+    if (awake.waited < patience_factor * patience) return true;
+    if (has_caller && !trial_.plan.fault) trial_.seen.slow_services.insert(worker.service_text());
+    return false;
+}
+
 bool Timekeeper::are_all_asleep() {
     std::vector<Worker>& workers = trial_.pool.workers();
     const Elapsed waited =
@@ -145,17 +161,14 @@ bool Timekeeper::are_all_asleep() {
             worker.is_spinning = false;
             continue;
         }
-        constexpr std::uint32_t many_polls = 20;
-        const Wakefulness awake = {
-            .waited = waited,
-            .is_polling = worker.repeats > repeats_when_asleep_[worker.client] + many_polls,
-            .is_outage = trial_.faults.outage.has_value()};
-        // No message shows whether a service is at work. It may compute for seconds, as when it
-        // loads code at its first request, and a jump would then fire its own timeouts.
-        constexpr int patience_factor = 3;
-        if (trial_.setup.is_application() && !worker.is_spinning && !awake.is_polling &&
-            !awake.is_outage && waited < patience_factor * trial_.setup.patience)
-            return false;
+        constexpr std::int64_t many_polls = 20;
+        const std::int64_t polls =
+            std::int64_t{worker.repeats} -
+            repeats_when_asleep_.try_emplace(worker.client, worker.repeats).first->second;
+        const Wakefulness awake = {.waited = waited,
+                                   .is_polling = polls > many_polls,
+                                   .is_outage = trial_.faults.outage.has_value()};
+        if (trial_.setup.is_application() && may_be_computing(worker, awake, polls)) return false;
         if (!may_jump_past(worker, awake, trial_.calibration)) return false;
     }
     if (std::ranges::none_of(workers, &Worker::is_spinning) &&
@@ -259,7 +272,7 @@ bool Timekeeper::time_out_reads(Worker& worker) {
     // A fault at one of these reads may end the worker, which empties the list.
     for (const ConnectionId id : std::vector(worker.waiting)) {
         const auto timeout = trial_.timeout_of(id);
-        if (!timeout || trial_.now() - gate.find(id)->asked_at + gate.find(id)->skipped < *timeout)
+        if (!timeout || trial_.now() - gate.at(id).asked_at + gate.at(id).skipped < *timeout)
             continue;
         std::erase(worker.waiting, id);
         gate.execute(id);

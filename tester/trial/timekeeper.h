@@ -35,6 +35,7 @@ public:
     std::map<std::string, Milliseconds> later_timers() const;
 
 private:
+    bool may_be_computing(const Worker& worker, const Wakefulness& awake, std::int64_t polls);
     bool are_all_asleep();
     std::vector<LongTimer> long_timers() const;
     void skip_on_servers(Milliseconds time);

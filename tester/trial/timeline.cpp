@@ -34,7 +34,7 @@ Event& Timeline::log(Event::Kind kind, const std::string& who, std::uint32_t mes
 
 void Timeline::add_request(Event& event, ConnectionId id) const {
     using State = Gate::Connection::State;
-    const Gate::Connection& connection = *trial_.gate.find(id);
+    const Gate::Connection& connection = trial_.gate.at(id);
     const auto line_of = [](const auto& part) {
         return part.line.empty() ? model::line_of_words(part.texts) : part.line;
     };

@@ -96,6 +96,9 @@ void Trial::finish() {
         if (state_.plan.is_probe && (worker.last_turn > 0 || record.application))
             worker.may_have_stale_connection = false;
     state_.pool.find_other_servers(state_.is_baseline());
+    if (state_.is_baseline() && !state_.is_start_up() && !state_.plan.is_probe &&
+        record.ending == Record::Ending::settled)
+        state_.gate.expect_whole_requests();
     state_.shortcuts = state_.memory.shortcuts;
     state_.has_marked_workers |= state_.may_workers_be_busy();
     record.has_worker_clock = state_.pool.has_clock();
@@ -143,7 +146,7 @@ void Trial::poll() {
         worker.waits_for_messages = false;
         if (!worker.is_served()) continue;
         for (const ConnectionId id : gate.connections_of(worker.client))
-            in_order.emplace(gate.find(id)->number - 1, std::pair(id, &worker));
+            in_order.emplace(gate.at(id).number - 1, std::pair(id, &worker));
     }
     for (const auto& [number, each] : in_order) serve_connection(each.first, *each.second);
     // A fault at a late step may have ended a worker or a connection meanwhile.
@@ -178,7 +181,7 @@ void Trial::serve_connection(ConnectionId id, Worker& worker) {
 /// Returns whether the request was executed.
 bool Trial::begin_request(ConnectionId id, Worker& worker, const model::Request& request) {
     using Role = model::Request::Role;
-    const Gate::Connection& connection = *state_.gate.find(id);
+    const Gate::Connection& connection = state_.gate.at(id);
     Exchange& exchange = requests_.of(id);
     if (exchange.number != connection.number) {
         if (injector_.breaks_at(id, worker, request)) return false;
@@ -251,9 +254,9 @@ bool Trial::take_turn() {
         state_.plan.processes == Processes::fresh)
         ledger_.count_effects();
     // A request that was served after this one had been queued may have changed what it will do.
-    const model::Request* const request = gate.find(id) ? gate.request(id) : nullptr;
+    const model::Request* const request = gate.request(id);
     if (!request || request->item_ids != requests_.of(id).item_ids) return true;
-    worker.waited += state_.now() - std::max(gate.find(id)->asked_at, state_.progress.began);
+    worker.waited += state_.now() - std::max(gate.at(id).asked_at, state_.progress.began);
     constexpr std::size_t slow_steps = 100;
     if (state_.plan.is_slow && state_.shared_time.stands() &&
         state_.record.steps.size() < slow_steps)
@@ -265,14 +268,14 @@ bool Trial::take_turn() {
         injector_.inject(*fault, id, worker);
     else
         gate.execute(id);
-    if (gate.find(id) && gate.find(id)->state == Gate::Connection::State::answered)
-        finish_request(id, worker);
+    if (gate.at(id).state == Gate::Connection::State::answered) finish_request(id, worker);
     return true;
 }
 
 void Trial::finish_request(ConnectionId id, Worker& worker) {
     Gate& gate = state_.gate;
-    const Gate::Connection& connection = *gate.find(id);
+    if (!gate.find(id)) return;
+    const Gate::Connection& connection = gate.at(id);
     Exchange& exchange = requests_.of(id);
     if (exchange.number != connection.number) exchange = {.number = connection.number};
     if (std::exchange(exchange.is_finished, true) ||
@@ -302,6 +305,8 @@ void Trial::finish_request(ConnectionId id, Worker& worker) {
     }
     const bool is_log_empty =
         state_.writes != nullptr && state_.writes->note(state_, connection, worker, exchange.step);
+    if (!exchange.step && connection.reply.changed_data && !is_log_empty)
+        requests_.note_write_without_step(id, worker);
     const bool leaves_trace = !leaves_no_trace(connection.server->name(), connection.request,
                                                connection.reply, is_log_empty);
     const std::uint32_t kill_state =

@@ -53,6 +53,12 @@ struct Observations {
     bool polls_database = false;
     /// The background requests that use a table or function of a database.
     std::set<std::string> background_statements;
+    /// Requests that have changed data, and were neither a step nor background.
+    std::set<std::string> writes_without_step;
+    /// See `Gate::unparsed`.
+    std::set<std::string> unparsed;
+    /// The services that were still computing when --patience had passed.
+    std::set<std::string> slow_services;
     /// The servers whose outage has made a worker exit.
     std::set<std::string> fatal_outages;
 };

@@ -65,13 +65,13 @@ void TrialState::mark_fired(std::vector<PlannedFault>::iterator fault) {
 }
 
 std::optional<Milliseconds> TrialState::timeout_of(ConnectionId id) {
-    const model::Request* const request = gate.find(id) ? gate.request(id) : nullptr;
+    const model::Request* const request = gate.request(id);
     return request ? request->timeout : std::nullopt;
 }
 
 void TrialState::wake(Worker& worker, Reads which) {
     std::erase_if(worker.waiting, [&](ConnectionId id) {
-        const model::Request* const request = gate.find(id) ? gate.request(id) : nullptr;
+        const model::Request* const request = gate.request(id);
         if (!request || request->role != model::Request::Role::waiting) return true;
         if (!request->timeout && which == Reads::with_timeout) return false;
         gate.execute(id);

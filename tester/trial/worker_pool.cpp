@@ -258,7 +258,7 @@ std::vector<pid_t> WorkerPool::clients_of(const Worker& worker) const {
     std::vector<pid_t> clients = worker.child->processes();
     std::erase_if(clients, [&](pid_t process) {
         return std::ranges::none_of(gate_.connections_of(worker.client), [&](ConnectionId id) {
-            const Gate::Connection& connection = *gate_.find(id);
+            const Gate::Connection& connection = gate_.at(id);
             return owns_connection(process, connection.client_port, connection.server_port);
         });
     });

@@ -25,7 +25,7 @@ pid_t group_behind(const Gate::Connection& connection, const Child& child) {
 void trap_writes_of(TrialState& trial, Worker& worker) {
     Gate& gate = trial.gate;
     for (const ConnectionId id : gate.connections_of(worker.client)) {
-        const Gate::Connection& connection = *gate.find(id);
+        const Gate::Connection& connection = gate.at(id);
         if (!worker.is_ready || !trial.servers.style_of(*connection.server).pushes) continue;
         if (!worker.process_groups.contains(id))
             worker.process_groups[id] = group_behind(connection, *worker.child);
@@ -35,9 +35,8 @@ void trap_writes_of(TrialState& trial, Worker& worker) {
     if (!gate.was_signalled(worker.client) && !worker.is_stopped && trial.shared_time.stands())
         return;
     const auto is_own_write = [&](const Turn& turn) {
-        const model::Request* const request = turn.worker == &worker && gate.find(turn.connection)
-                                                  ? gate.request(turn.connection)
-                                                  : nullptr;
+        const model::Request* const request =
+            turn.worker == &worker ? gate.request(turn.connection) : nullptr;
         return request != nullptr && request->is_unanswered;
     };
     const auto has_unread_write = [&](const model::Server* broker) {

@@ -8,6 +8,7 @@ add_layer_tests(cli
         pipeline_verdicts_test.cpp
         usage_test.cpp
     TESTER
+        churn_test.cpp
         compose_draft_test.cpp
         sandbox_test.cpp
         serve_test.cpp

@@ -115,7 +115,13 @@ bool fuzz_mime(std::string_view input) {
     tester::Row again;
     tester::add_cell(again, "", tester::json_of(cells));
     require(again.size() == cells.size(), "a mail keeps its cells on the way from the stub");
-    tester::cells_of_answer("HTTP/1.1 200 OK\r\n" + std::string(input));
+    // A reply of HTTP has the same form.
+    const std::string reply = "HTTP/1.1 200 OK\r\n" + std::string(input);
+    model::http::ReplyParser parser("GET");
+    for (std::size_t at = 0, used = 1; used > 0 && at < reply.size() && !parser.is_done();
+         at += used)
+        used = parser.put(std::string_view(reply).substr(at));
+    if (parser.reply()) tester::cells_of_answer(*parser.reply());
     return !parts.front().headers.empty();
 }
 

@@ -21,6 +21,7 @@ add_layer_tests(tester
         fault_choice_test.cpp
         flows_test.cpp
         shared_work_test.cpp
+        http_framing_test.cpp
         http_status_test.cpp
         http_stub_test.cpp
         jump_check_test.cpp

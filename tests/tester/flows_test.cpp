@@ -19,9 +19,14 @@ using testing::ElementsAre;
 
 HttpCall call(const std::string& line, const std::string& header = "Accept: */*",
               const std::string& body = "") {
-    return {.bytes = fmt::format("{} HTTP/1.1\r\n{}\r\nContent-Length: {}\r\n\r\n{}", line, header,
-                                 body.size(), body),
-            .status = 200};
+    HttpCall call = {
+        .bytes = fmt::format("{} HTTP/1.1\r\nHost: a\r\n{}\r\nContent-Length: {}\r\n\r\n{}", line,
+                             header, body.size(), body),
+        .reply = std::make_shared<model::http::Reply>(model::http::Reply{200})};
+    model::http::RequestReader reader({});
+    reader.feed(call.bytes);
+    call.request = reader.next().value();
+    return call;
 }
 
 std::vector<std::string> names_in(const FlowRun& first, const FlowRun& second) {
@@ -59,7 +64,8 @@ TEST(Flows, OnlyARequestWithAKeyOfItsOwnIsRetried) {
 TEST(Flows, TheRequestUnderTestAndLaterOnesNeverPass) {
     FlowTap tap(FlowRequest{0, "POST /a/{id}", 2});
     const auto admits = [&](std::uint64_t id, const std::string& line) {
-        return tap.admits(model::ConnectionId{id}, 0, {.texts = {call(line).bytes}});
+        const HttpCall sent = call(line);
+        return tap.admits(model::ConnectionId{id}, 0, &sent.request, sent.bytes);
     };
     EXPECT_FALSE(admits(1, "POST /a/1"));
     EXPECT_FALSE(admits(2, "POST /a/2"));
@@ -78,11 +84,12 @@ TEST(Flows, AnotherOperationGetsTheIdsAndTheTokenOfThisRun) {
         {call("POST /orders/5/pay", "Cookie: s=old-secret", "user=5"),
          call("POST /orders/6/cancel?why=o-1", "Cookie: s=old-secret", "user=5&count=5")}};
     const FlowRun live = {"o-9", {call("POST /orders/17/pay", "Cookie: s=new-secret", "user=12")}};
-    EXPECT_EQ(
-        adapted_call({0, "POST /orders/{id}/cancel"}, {0, "POST /orders/{id}/pay"}, live,
-                     {recorded})
-            .bytes,
-        call("POST /orders/17/cancel?why=o-9", "Cookie: s=new-secret", "user=12&count=5").bytes);
+    EXPECT_EQ(adapted_call({0, "POST /orders/{id}/cancel"}, {0, "POST /orders/{id}/pay"}, live,
+                           {recorded})
+                  .bytes,
+              plain_bytes(
+                  call("POST /orders/17/cancel?why=o-9", "Cookie: s=new-secret", "user=12&count=5")
+                      .request));
 }
 
 TEST(Flows, ACaseKeepsItsOperation) {

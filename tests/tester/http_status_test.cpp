@@ -51,7 +51,7 @@ protected:
 TEST_F(HttpStatusTest, OnlyAReplyThatArrivesCounts) {
     const std::string call = "GET / HTTP/1.1\r\nHost: api.test\r\n\r\n";
     const ConnectionId id = send(call);
-    serve(id, "HTTP/1.1 500 Error\r\n\r\n");
+    serve(id, "HTTP/1.1 500 Error\r\nContent-Length: 0\r\n\r\n");
     gate.answer(id);
     EXPECT_EQ(gate.http_status(client), 500U);
 
@@ -72,17 +72,49 @@ TEST_F(HttpStatusTest, TheLastReplyIsKeptWithABodyThatFollowsItsHead) {
     const std::string body = "a;x=y\r\n{\"order\": \r\n2\r\n7}\r\n0\r\n\r\n";
     ASSERT_EQ(::send(service.get(), body.data(), body.size(), 0), std::ssize(body));
     while (!socket.receive().ends_with("0\r\n\r\n")) gate.poll(1ms, {});
-    EXPECT_EQ(cells_of_answer(gate.http_reply(client)), (Row{{"@location", "/7"}, {"order", "7"}}));
+    EXPECT_EQ(cells_of_answer(*gate.http_reply(client)),
+              (Row{{"@location", "/7"}, {"order", "7"}}));
 }
 
-TEST(HttpAnswer, ItsBodyIsInflatedAndCut) {
-    const std::string head = "HTTP/1.1 200 OK\r\n\r\n";
-    EXPECT_EQ(cells_of_answer(head), Row());
+TEST(HttpAnswer, ItsBodyIsInflated) {
+    EXPECT_EQ(cells_of_answer({}), Row());
     EXPECT_EQ(cells_of_answer(
-                  head + hex_decoded("1f8b0800000000000203ab56ca53b232ac05007e3b4bd407000000")),
+                  {.body = hex_decoded("1f8b0800000000000203ab56ca53b232ac05007e3b4bd407000000")}),
               (Row{{"n", "1"}}));
-    EXPECT_EQ(cells_of_answer(head + std::string(100'000, 'a')).at("value").size(),
-              max_answer_bytes);
+}
+
+TEST_F(HttpStatusTest, AConnectionThatHasClosedIsLeftAlone) {
+    const ConnectionId id = send("GET / HTTP/1.1\r\nHost: api.test\r\n\r\n");
+    const Gate::Connection& connection = gate.at(id);
+    gate.cut(id);
+    EXPECT_EQ(gate.request(id), nullptr);
+    gate.execute(id);
+    gate.answer(id);
+    gate.cut(id);
+    EXPECT_FALSE(gate.abandon(id).is_open());
+    EXPECT_EQ(&gate.at(id), &connection);
+    EXPECT_EQ(connection.state, Gate::Connection::State::reading);
+}
+
+TEST_F(HttpStatusTest, BytesThatAreNotUnderstoodNameTheirConnection) {
+    const ConnectionId id = send("GET / HTTP/1.1\r\nHost: api.test\r\n\r\n");
+    serve(id, "HTTP/1.1 2oo OK\r\n\r\n");
+    const std::set<std::string> expected = {"the connection from request to port " +
+                                            std::to_string(gate.at(id).server_port) +
+                                            " has a malformed HTTP reply (bad status)"};
+    EXPECT_EQ(gate.unparsed(), expected);
+    gate.cut(id);
+    EXPECT_EQ(gate.unparsed(), expected);
+}
+
+TEST_F(HttpStatusTest, ARequestThatNeverEndsIsNotUnderstood) {
+    socket.send("POST / HTTP/1.1\r\nContent-Length: 5\r\n\r\nabc");
+    while (gate.connections_of(client).empty() ||
+           network->buffered(gate.connections_of(client).front()) == 0)
+        gate.poll(1ms, {});
+    EXPECT_TRUE(gate.unparsed().empty());
+    gate.expect_whole_requests();
+    EXPECT_EQ(gate.unparsed().size(), 1U);
 }
 
 TEST_F(HttpStatusTest, AnotherProtocolHasNoStatus) {

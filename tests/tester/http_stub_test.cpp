@@ -74,7 +74,7 @@ TEST_F(HttpStubTest, Answers400ToAMalformedRequestAndCloses) {
     const model::Response reply = ask("POST / HTTP/1.1\r\nContent-Length: -1\r\n\r\n");
     EXPECT_THAT(reply.bytes, StartsWith("HTTP/1.1 400 "));
     EXPECT_TRUE(reply.closes);
-    EXPECT_THAT(stub->refusals(), ElementsAre(HasSubstr("400")));
+    EXPECT_THAT(stub->unparsed(client), HasSubstr("a malformed HTTP request"));
     EXPECT_EQ(calls(), 0u);
 }
 

@@ -69,6 +69,11 @@ void RedisProtocol::close(ConnectionId connection) {
     clients_.erase(connection);
 }
 
+std::string RedisProtocol::unparsed(ConnectionId connection) const {
+    const std::string& command = clients_.at(connection).unknown_command;
+    return command.empty() ? "" : fmt::format("the command {}, which needs --redis real", command);
+}
+
 void RedisProtocol::feed(ConnectionId connection, std::string_view bytes) {
     Client& client = clients_.at(connection);
     if (!std::exchange(client.has_sent, true) && bytes.starts_with(tls_handshake))
@@ -123,7 +128,11 @@ void RedisProtocol::execute(ConnectionId connection) {
     const std::string command = upper_case(client.words.front());
     if (command == "MULTI" && reply.bytes == ok) client.transaction = Transaction{};
     if (command == "EXEC" || command == "DISCARD" || command == "RESET") client.transaction.reset();
-    if (reply.bytes.starts_with("-ERR unknown command")) unknown_commands_.insert(command);
+    if (reply.bytes.starts_with("-ERR unknown command")) {
+        unknown_commands_.insert(command);
+        if (!backend_->is_real() && (may_write || client.transaction))
+            client.unknown_command = command;
+    }
     if (command == "SCRIPT" || command == "FUNCTION") changes_.reset();
     if (may_write) {
         reply.texts = strings_in(reply.bytes);

@@ -45,6 +45,7 @@ public:
     std::optional<Response> reply(ConnectionId connection) override;
     Response unasked(ConnectionId connection) override { return backend_->pushed(connection); }
     void close(ConnectionId connection) override;
+    std::string unparsed(ConnectionId connection) const override;
     std::vector<Socket> sockets() const override { return backend_->sockets(); }
 
     void inject(std::string_view fault, ConnectionId connection) override;
@@ -106,6 +107,8 @@ private:
         /// The answer to its CLIENT ID, by which another client can unblock it.
         std::optional<std::int64_t> id = {};
         std::optional<Transaction> transaction = {};
+        /// A command that a real server may know, and the built-in one does not.
+        std::string unknown_command = {};
 
         // The current request. `words` is empty if there is none.
         Words words = {};

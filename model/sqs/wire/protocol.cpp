@@ -178,7 +178,11 @@ public:
 
     Response unasked(ConnectionId connection) override {
         if (!clients_.at(connection).reader.take_expectation()) return {};
-        return {.bytes = "HTTP/1.1 100 Continue\r\n\r\n"};
+        return {.bytes = std::string(http::continue_bytes)};
+    }
+
+    std::string unparsed(ConnectionId connection) const override {
+        return clients_.at(connection).reader.unparsed();
     }
 
     void inject(std::string_view fault, ConnectionId connection) override {

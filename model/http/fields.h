@@ -1,0 +1,26 @@
+#pragma once
+
+#include <cctype>
+#include <cstdint>
+#include <map>
+#include <string>
+
+/// What the parsers of requests and replies share.
+namespace redeliver::model::http {
+
+inline constexpr std::uint32_t max_header_bytes = 65'536;
+
+/// The fields of one of Beast's messages, by their names in lower case. Repeats are joined.
+std::map<std::string, std::string> fields_of(const auto& message) {
+    std::map<std::string, std::string> fields;
+    for (const auto& field : message) {
+        std::string name(field.name_string());
+        for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+        std::string& value = fields[name];
+        if (!value.empty()) value += name == "cookie" ? "; " : ", ";
+        value += std::string(field.value());
+    }
+    return fields;
+}
+
+}  // namespace redeliver::model::http
