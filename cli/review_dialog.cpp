@@ -35,9 +35,11 @@ void ReviewDialog::append(const std::string& lines) const {
     namespace fs = std::filesystem;
     const fs::path path = fs::weakly_canonical(fs::absolute(file_));
     const fs::file_status before = fs::status(path);
-    std::string text = fs::exists(before)
-                           ? read_file(path)
-                           : "# Answers and accepted endings for redeliver test.\nversion 10\n";
+    std::string text =
+        fs::exists(before)
+            ? read_file(path)
+            : fmt::format("# Answers and accepted endings for redeliver test.\nversion {}\n",
+                          tester::accept_file_version);
     const std::string line_end = text.find("\r\n") == std::string::npos ? "\n" : "\r\n";
     if (!text.empty() && !text.ends_with('\n')) text += line_end;
     write_file(path, text + tester::replaced(lines, "\n", line_end));

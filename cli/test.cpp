@@ -12,6 +12,7 @@
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/interruption.h"
+#include "cli/test_checkpoint.h"
 #include "cli/test_display.h"
 #include "cli/test_shard.h"
 #include "cli/worker_findings.h"
@@ -30,11 +31,14 @@
 namespace redeliver::cli {
 namespace {
 
-/// A review must not take the evidence of an earlier run for that of this one.
-void remove_evidence(const std::filesystem::path& folder) {
-    std::error_code ignored;
-    std::filesystem::remove(folder / tester::evidence_file_name, ignored);
-    std::filesystem::remove(folder / tester::survey_file_name, ignored);
+std::string without_passwords(std::string typed, const tester::Setup& setup) {
+    for (const std::optional<std::string>& url : {setup.postgres, setup.mysql, setup.mongodb}) {
+        if (!url) continue;
+        const std::string safe = tester::without_password(*url);
+        typed = tester::replaced(typed, reports::shell_word(*url), reports::shell_word(safe));
+        typed = tester::replaced(typed, *url, safe);
+    }
+    return typed;
 }
 
 /// Writes and prints the result of one run.
@@ -50,20 +54,24 @@ public:
         return code;
     }
 
+    bool has_written_index() const { return !words_.index_page.empty(); }
+
 private:
     ExitCode write_and_choose_code() {
         if (result_.replay) return write_replay(*result_.replay);
         const ExitCode code =
             result_.campaign ? write_campaign(*result_.campaign) : ExitCode::inconclusive;
-        if (result_.is_interrupted) return Interruption::exit_code();
-        if (result_.failure) write_failure(*result_.failure);
-        // CI must not take the files of an earlier run for the result of this one.
+        if (result_.failure && !result_.is_interrupted) write_failure(*result_.failure);
         if (!result_.campaign && !options_.replayed) {
-            if (options_.shard) {
-                keep_shard({}, {});
-                mark_as_shard(options_, words_);
-            }
+            if (options_.shard && !result_.is_interrupted) keep_shard({}, {});
+            if (options_.shard) mark_as_shard(options_, words_);
             keep_reports({}, {});
+        }
+        if (result_.is_interrupted) return Interruption::exit_code();
+        if (result_.has_internal_error) {
+            display_.complain(fmt::format("redeliver: {}; this is a bug in redeliver\n",
+                                          scenarios::printable(words_.stopped)));
+            return code == ExitCode::not_as_expected ? code : ExitCode::harness;
         }
         if (result_.failure) return code == ExitCode::not_as_expected ? code : ExitCode::usage;
         if (!result_.campaign)
@@ -121,7 +129,6 @@ private:
                 .setup = options_.setup,
                 .folder = std::filesystem::path(files_.folder()) / folder_of(survey, i),
                 .variables = options_.variables};
-            if (!files_.are_for_review()) remove_evidence(options.folder);
             if (!own.campaign) continue;
             const WorkerFiles files(options, files_);
             TestReport report(options, own, files, streams_, display_);
@@ -213,30 +220,15 @@ private:
     }
 
     /// The verdict does not need the file, so a failure to write it is only a note.
-    void keep_evidence(tester::StoredRun run) try {
-        namespace fs = std::filesystem;
-        const fs::path folder = fs::absolute(files_.folder());
-        run.typed = typed_without_password();
-        // A review may run in another folder, or in another checkout.
-        for (std::optional<std::string>* const file : {&run.accept_file, &run.ignore_file})
-            if (file->has_value())
-                *file = fs::proximate(fs::absolute(file->value()), folder).string();
-        write_file(folder / tester::evidence_file_name, write_evidence(run, options_.variables));
+    void keep_evidence(const tester::StoredRun& run) try {
+        write_evidence_file(run, options_, typed_without_password(), files_.folder());
     } catch (const std::exception& error) {
         words_.notes.push_back(
             fmt::format("the evidence for a review is missing: {}", error.what()));
     }
 
     std::string typed_without_password() const {
-        const tester::Setup& setup = options_.setup;
-        std::string typed = streams_.typed;
-        for (const std::optional<std::string>& url : {setup.postgres, setup.mysql, setup.mongodb}) {
-            if (!url) continue;
-            const std::string safe = tester::without_password(*url);
-            typed = tester::replaced(typed, reports::shell_word(*url), reports::shell_word(safe));
-            typed = tester::replaced(typed, *url, safe);
-        }
-        return typed;
+        return without_passwords(streams_.typed, options_.setup);
     }
 
     /// A missing --accept file is written with everything that breaks now.
@@ -310,12 +302,23 @@ ExitCode test(const TestOptions& options, Streams& streams) {
     const Interruption interruption(Interruption::Hangup::handled);
     if (options.shard) begin_test_shard(options);
     const WorkerFiles files(options);
-    if (!options.replayed) remove_evidence(files.folder());
-    TestDisplay display(options, streams);
+    TestCheckpoint checkpoint(options, files, without_passwords(streams.typed, options.setup));
+    TestDisplay display(options, streams, [&](const auto& so_far) { checkpoint.save(so_far); });
     if (const std::string risks = isolation_warning(options.setup); !risks.empty())
         display.warn("warning", risks);
-    const tester::Result result = tester::run(options, topology_of(options), display);
-    return TestReport(options, result, files, streams, display).write();
+    const tester::Topology topology = topology_of(options);
+    if (!options.replayed) checkpoint.begin();
+    std::optional<tester::Result> result;
+    try {
+        result = tester::run(options, topology, display);
+    } catch (const std::exception& error) {
+        if (!options.replayed) checkpoint.give_up(error.what());
+        throw;
+    }
+    TestReport report(options, *result, files, streams, display);
+    const ExitCode code = report.write();
+    if (report.has_written_index()) checkpoint.remove();
+    return code;
 }
 
 ExitCode report_review(const TestOptions& options, const tester::Result& result, Streams& streams) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <utility>
 
 #include "cli/interruption.h"
@@ -20,8 +21,12 @@ namespace redeliver::cli {
 /// Shows what happens while the tester runs.
 class TestDisplay final : public tester::Listener {
 public:
-    TestDisplay(const TestOptions& options, Streams& streams)
-        : options_(options), streams_(streams), progress_(streams) {}
+    using Save = std::function<void(const tester::Result& so_far)>;
+
+    TestDisplay(const TestOptions& options, Streams& streams, Save save = {})
+        : options_(options), streams_(streams), progress_(streams), save_(std::move(save)) {}
+
+    void on_checkpoint(const tester::Result& so_far) override { save_(so_far); }
 
     void attend(std::string_view waiting_for) override {
         if (Interruption::has_come()) throw tester::Interrupted();
@@ -110,6 +115,7 @@ private:
     const TestOptions& options_;
     Streams& streams_;
     TestProgress progress_;
+    Save save_;
     /// With what the run has found out itself.
     tester::Setup setup_;
     /// With flows: `POST /orders: `.

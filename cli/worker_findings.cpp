@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "cli/earlier_reports.h"
 #include "cli/files.h"
 #include "cli/test_shard.h"
 #include "reports/exports/exports.h"
@@ -13,14 +14,13 @@
 #include "reports/text/markup.h"
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
+#include "tester/evidence/evidence_file.h"
 #include "tester/topology/case.h"
 
 namespace redeliver::cli {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr const char* examples_folder = "trials";
 
 /// A word that stays on one line, and that a shell reads back unchanged.
 std::string one_line_word(const std::string& word) {
@@ -53,6 +53,17 @@ std::vector<std::string> write_logs(const WorkerFiles::Logs& logs, const fs::pat
 }
 
 }  // namespace
+
+void write_evidence_file(tester::StoredRun run, const TestOptions& options,
+                         const std::string& typed, const fs::path& folder) {
+    run.typed = typed;
+    // A review may run in another folder, or in another checkout.
+    for (std::optional<std::string>* const file : {&run.accept_file, &run.ignore_file})
+        if (file->has_value())
+            *file = fs::proximate(fs::absolute(file->value()), fs::absolute(folder)).string();
+    write_file(fs::absolute(folder) / tester::evidence_file_name,
+               write_evidence(run, options.variables));
+}
 
 WorkerFiles::WorkerFiles(const TestOptions& options, Use use)
     : options_(options), use_(use), folder_(results_folder(options)) {}
@@ -114,7 +125,7 @@ reports::ToldFinding WorkerFiles::keep(const tester::Finding& finding,
 std::vector<reports::ToldFinding> WorkerFiles::keep_examples(
     const std::vector<tester::Finding>& examples, const tester::Result& result) const {
     if (examples.empty()) return {};
-    const fs::path folder = claim_folder(examples_folder);
+    const fs::path folder = claim_folder(std::string(examples_folder));
     std::vector<reports::ToldFinding> told;
     for (const tester::Finding& example : examples) {
         const std::string stem = (folder / fmt::format("trial-{}", told.size() + 1)).string();
@@ -146,7 +157,7 @@ reports::ToldFinding WorkerFiles::copy(const ShardFinding& finding) const {
 std::vector<reports::ToldFinding> WorkerFiles::copy_examples(
     const std::vector<ShardFinding>& examples) const {
     if (examples.empty()) return {};
-    const fs::path folder = claim_folder(examples_folder);
+    const fs::path folder = claim_folder(std::string(examples_folder));
     std::vector<reports::ToldFinding> told;
     for (const ShardFinding& example : examples) {
         const std::string stem = (folder / fmt::format("trial-{}", told.size() + 1)).string();

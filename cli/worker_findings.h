@@ -8,7 +8,7 @@
 #include "cli/test.h"
 #include "reports/tester/worker_document.h"
 #include "reports/tester/worker_reports.h"
-#include "tester/campaign/run.h"
+#include "tester/campaign/stored_run.h"
 
 namespace redeliver::cli {
 
@@ -18,6 +18,10 @@ struct ShardFinding {
     /// The path of its case on the shard's machine, which its page shows.
     std::string former_case;
 };
+
+/// Writes what `review` reads. `typed` is the command line. Throws OutputError.
+void write_evidence_file(tester::StoredRun run, const TestOptions& options,
+                         const std::string& typed, const std::filesystem::path& folder);
 
 /// The files of one run of `redeliver test` in its output folder.
 class WorkerFiles {

@@ -133,7 +133,7 @@ struct WorkerFault {
     int generation = 1;
 };
 
-inline constexpr int newest_fault_generation = 5;
+inline constexpr int newest_fault_generation = 6;
 
 /// For any broker. Its clients survive that only if they have heartbeats or timeouts by default.
 constexpr WorkerFault silent_connection(bool is_default) {

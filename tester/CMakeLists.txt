@@ -5,6 +5,7 @@ add_folder_library(tester
         campaign/baseline.cpp
         campaign/campaign.cpp
         campaign/campaign_result.cpp
+        campaign/confirmed_findings.cpp
         campaign/coverage.cpp
         campaign/effect_plan.cpp
         campaign/effects_command.cpp
@@ -21,8 +22,10 @@ add_folder_library(tester
         campaign/evaluator.cpp
         campaign/evidence_gaps.cpp
         campaign/findings.cpp
+        campaign/internal_error.cpp
         campaign/job_plans.cpp
         campaign/job_pool.cpp
+        campaign/keyless_retries.cpp
         campaign/message_evaluator.cpp
         campaign/open_questions.cpp
         campaign/operation_merge.cpp
@@ -84,10 +87,13 @@ add_folder_library(tester
         decide/snapshot.cpp
         decide/work.cpp
         decide/worker_state.cpp
+        effects/additions.cpp
         effects/effect_choice.cpp
         effects/effect_counter.cpp
         effects/effects.cpp
         effects/increments.cpp
+        effects/other_writes.cpp
+        effects/shared_total.cpp
         endings/background.cpp
         endings/blind_spots.cpp
         endings/bookkeeping.cpp

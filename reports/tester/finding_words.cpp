@@ -318,7 +318,8 @@ ToldFinding in_words(const tester::Finding& finding) {
                         .race_steps = race_step_lines(finding.record),
                         .race_endings = race_ending_lines(finding.record),
                         .questions = doubts_about(finding),
-                        .names_place = !place_of(finding.breach, finding.record).empty()};
+                        .names_place = finding.record.repeated_writes.empty() &&
+                                       !place_of(finding.breach, finding.record).empty()};
     if (const std::optional<tester::Diagnosis>& diagnosis = finding.diagnosis) {
         told.cause = diagnosis->id;
         told.title = diagnosis->title;

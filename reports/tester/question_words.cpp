@@ -14,9 +14,10 @@ std::string question_text(const tester::Question& question) {
     std::vector<std::string> all;
     all.reserve(question.claims.size());
     for (const auto& [claim, seen] : question.claims) all.push_back(seen);
-    return fmt::format("Is this intended? {} (in {}{} {})", fmt::join(all, "; "),
-                       counted(question.trials, "trial"), question.trials > 1 ? ", such as" : ":",
-                       question.example);
+    return fmt::format("{} {} (in {}{} {})",
+                       tester::claim_in(question.claims.begin()->first)->question,
+                       fmt::join(all, "; "), counted(question.trials, "trial"),
+                       question.trials > 1 ? ", such as" : ":", question.example);
 }
 
 std::string risk_text(const tester::Question& question) {
@@ -35,11 +36,20 @@ std::vector<std::string> answer_lines(const tester::Question& question) {
     return lines;
 }
 
-std::string how_to_answer() {
+std::string how_to_answer(const std::vector<tester::Question>& questions) {
+    // Only applications have the evidence that a review needs.
+    const auto is_of_worker = [](const tester::Question& each) {
+        return tester::claim_in(each.claims.begin()->first)->claim == tester::Claim::written_twice;
+    };
+    if (std::ranges::any_of(questions, is_of_worker))
+        return fmt::format(
+            "Add each line with yes or no to your accept file (default: {}), and run the test "
+            "again.",
+            tester::default_accept_file);
     return fmt::format(
         "Run 'redeliver review' in a terminal, or add each line with yes or no to your accept file "
-        "(default: {}).",
-        tester::default_accept_file);
+        "(default: {}). Start a new file with 'version {}'.",
+        tester::default_accept_file, tester::accept_file_version);
 }
 
 std::vector<std::string> premise_notes(const tester::Summary& summary) {

@@ -407,7 +407,8 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
     if (!words.index_page.empty()) text += whole_line("index", words.index_page);
     for (const Bug& bug : bugs_of(findings)) text += finding_lines(bug, look);
     for (const tester::Question& question : words.questions) text += question_lines(question, look);
-    if (!words.questions.empty()) text += "\n" + labelled("to answer", how_to_answer(), look);
+    if (!words.questions.empty())
+        text += "\n" + labelled("to answer", how_to_answer(words.questions), look);
     if (!findings.empty() && !(result_text(result, words) + limits_of(words)).empty()) text += '\n';
     if (const std::string verdict = result_text(result, words); !verdict.empty())
         text += labelled("result", verdict, look);

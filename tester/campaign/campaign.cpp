@@ -11,6 +11,7 @@
 #include "sim/choices.h"
 #include "tester/campaign/effect_plan.h"
 #include "tester/campaign/findings.h"
+#include "tester/campaign/keyless_retries.h"
 #include "tester/campaign/plans.h"
 #include "tester/campaign/trial_groups.h"
 #include "tester/campaign/trial_order.h"
@@ -125,6 +126,8 @@ void Campaign::try_everything(const std::function<void(Record& first)>& inspect)
         check_without_faults(hasty, run_(hasty));
         if (has_enough()) return;
     }
+    if (plan_.may_retry_without_key && changes_existing_rows(result_.calm))
+        plan_.faults.push_back(Fault::request_retried);
     auto singles = plan_singles(result_.baseline.points, plan_.faults, plan_.expected);
     if (plan_.limits_long_outages())
         result_.skips_long_outages =
@@ -273,7 +276,7 @@ void Campaign::cover_same_kills(const Record& record) {
 /// show.
 void Campaign::cover_failure(const Record& record) {
     const Tried run = result_.tried.back();
-    if (run.outcome != Outcome::as_promised ||
+    if (run.outcome != Outcome::as_promised || is_question_about_retry(run) ||
         !record.application.value().has_failed_without_effect)
         return;
     const PlannedFault alone = {run.fault.at, run.fault.injected(), run.fault.former_names};
@@ -527,6 +530,7 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
         tried.outcome = Outcome::not_reached;
     } else {
         tried.breaches = judge(record, plan_.expected);
+        tried.assumptions = record.assumptions;
         if (record.application) {
             tried.tolerated = record.application->tolerated;
             tried.excused = record.application->excused;
@@ -554,6 +558,8 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
             tried.why = "an accepted message came again and again, which ended the trial early";
         }
     }
+    if (plan_.may_retry_without_key && trial.has(Fault::request_retried))
+        ask_about_retry(record, plan_.known.answers(), tried);
     return tried;
 }
 

@@ -144,6 +144,9 @@ struct CampaignPlan {
     /// The run may end at any time, so each cause in an application is confirmed as soon as it
     /// shows.
     bool confirms_at_once = false;
+    /// The request has no key. It is retried if it changes rows that existed before it, and any
+    /// damage is then a question.
+    bool may_retry_without_key = false;
     ShardFilter shard = {};
     /// Asked before each trial with faults.
     std::function<bool()> has_time = [] { return true; };

@@ -92,6 +92,7 @@ void list_faults(const CampaignResult& result, const CampaignPlan& plan,
              .limits_result = true});
     for (const Fault fault : plan.optional_faults)
         if (fault != Fault::swapped &&
+            std::ranges::count(result.whole_plan, fault, &PlannedFault::fault) == 0 &&
             !plan_singles(result.baseline.points, {fault}, plan.expected).empty())
             optional.push_back(replaced(std::string(fault.name), " ", "-"));
     if (!optional.empty())

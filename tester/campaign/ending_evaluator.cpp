@@ -38,6 +38,20 @@ void EndingEvaluator::copy_baseline(const Evaluator& other) {
     health_.needs_check = true;
 }
 
+std::shared_ptr<const Evidence> EndingEvaluator::copy_of_evidence() const {
+    const std::scoped_lock lock(shared_->mutex);
+    const auto copy = std::make_shared<Evidence>();
+    copy->facts = shared_->evidence.facts;
+    for (const Observation& trial : shared_->evidence.trials()) copy->add(trial);
+    return copy;
+}
+
+void EndingEvaluator::abandon_trial() {
+    is_watching_background_ = false;
+    files_before_restart_.reset();
+    watch_deadline_.reset();
+}
+
 void EndingEvaluator::set_up() {
     if (std::exchange(has_loaded_seed_, true)) return;
     const auto attend = [&] { context_.attend("the --set-up command"); };

@@ -28,6 +28,8 @@ public:
     std::shared_ptr<const Evidence> evidence() const override {
         return {shared_, &shared_->evidence};
     }
+    std::shared_ptr<const Evidence> copy_of_evidence() const override;
+    void abandon_trial() override;
     // ending_baselines.cpp: the trials without faults.
     Record learn(const TrialPlan& plan, std::uint32_t messages) override;
     std::optional<Record> take_baseline(Processes which) override;

@@ -69,7 +69,7 @@ std::vector<Gap> EndingEvaluator::gaps(const Baseline& baseline, const Usage& us
         gaps.add(Kind::database, Weight::limits_result,
                  "faults at and between the commits of SQLite");
 
-    for (const std::string& text : shared_->untested)
+    for (const std::scoped_lock lock(shared_->mutex); const std::string& text : shared_->untested)
         gaps.add(Kind::database, Weight::limits_result, text);
     if (context_.seen.polls_database)
         gaps.add(Kind::database, Weight::listed,

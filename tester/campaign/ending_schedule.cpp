@@ -29,7 +29,7 @@ void EndingEvaluator::note_serving(const Record& idle) {
     const auto& writes = idle.application.value().writes;
     if (!writes) return;
     ColumnRoles roles;
-    recognise_libraries({*writes}, roles);
+    recognise_libraries({writes.get()}, {}, roles);
     for (const Write& write : writes->writes) {
         const JobLibrary* const library = library_of(roles, write.place);
         const auto worker = std::ranges::find(pool_.workers(), write.process, &Worker::name);

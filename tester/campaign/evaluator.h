@@ -86,10 +86,13 @@ public:
     /// Takes back what the last trial has left in these places, and anywhere else. False if the
     /// processes must start again.
     virtual bool clean_up(std::map<std::size_t, std::vector<model::Place>> used) = 0;
+    /// An exception has ended a trial. The next one gets fresh processes.
+    virtual void abandon_trial() {}
     /// What this way of judging has not tested.
     virtual std::vector<Gap> gaps(const Baseline& baseline, const Usage& usage) const = 0;
     /// Null unless it tests an application.
     virtual std::shared_ptr<const Evidence> evidence() const { return {}; }
+    virtual std::shared_ptr<const Evidence> copy_of_evidence() const { return {}; }
 };
 
 std::unique_ptr<Evaluator> message_evaluator(TrialHost& host, const TrialContext& context);

@@ -58,7 +58,7 @@ void list_overlaps(const Evidence& evidence, const Setup& setup, GapList& gaps) 
     if (!is_reached.empty() && !(setup.compares_data() && setup.has_keyed_request()))
         gaps.add(Gap::Kind::faults, GapWeight::listed,
                  setup.compares_data()
-                     ? "retries, and overlaps with different keys (put {key} into --request)"
+                     ? "overlaps with different keys (put {key} into --request)"
                      : "overlaps with different keys, because an option names the effects");
 }
 
@@ -162,8 +162,10 @@ std::string why_nothing_is_compared(const Reference& reference, const Applicatio
     left_out.merge(reference.unstable());
     left_out.merge(temporary_data_of(reference, facts));
     for (const Write& write : reference.evidence().baselines.back().writes)
-        if (is_ignored(setup.ignored, write.place) || library_of(reference.roles(), write.place))
+        if (is_ignored(setup.ignored, write.place))
             left_out.insert(write.place);
+        else if (const JobLibrary* const library = library_of(reference.roles(), write.place))
+            left_out.insert(fmt::format("{} as the storage of {}", write.place, library->name));
     const std::set<std::string> files = uncompared_files(facts, setup);
     return fmt::format(
         "without any fault, the {} changes no data that redeliver compares{}: name "

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "tester/campaign/internal_error.h"
+
 namespace redeliver::tester {
 namespace {
 
 /// Thrown into the trial of a job that must end.
-struct PoolStopped : std::exception {};
+struct PoolStopped : RunControl {};
 
 }  // namespace
 
@@ -85,6 +87,7 @@ std::shared_ptr<JobPool::Task> JobPool::take_task() {
 }
 
 Record JobPool::run_in_first(const TrialPlan& plan, Lock& lock) {
+    if (internal_error_) std::rethrow_exception(internal_error_);
     for (const ProcessRunner::Lessons& each : std::exchange(news_, {})) first_.learn_from(each);
     lessons_ = first_.lessons();
     lock.unlock();
@@ -95,6 +98,7 @@ Record JobPool::run_in_first(const TrialPlan& plan, Lock& lock) {
 
 void JobPool::wait(Lock& lock) {
     changed_.wait_for(lock, timing::job_poll);
+    if (internal_error_) std::rethrow_exception(internal_error_);
     const std::string waiting_for = waiting_for_;
     lock.unlock();
     options_.attend(waiting_for);
@@ -137,11 +141,13 @@ void JobPool::run_job() {
             changed_.notify_all();
         }
     } catch (const std::exception& error) {
+        const bool ends_run = dynamic_cast<const InternalError*>(&error) != nullptr;
         // If the trial itself is to blame, it fails again in the first job, which ends the run.
-        if (!is_stopping_)
+        if (!is_stopping_ && !ends_run)
             options_.on_notice(
                 "note", std::string("one job has stopped, and the others go on: ") + error.what());
         const std::scoped_lock lock(mutex_);
+        if (ends_run) internal_error_ = std::current_exception();
         if (is_new) --new_jobs_;
         --live_jobs_;
         if (!task) return;

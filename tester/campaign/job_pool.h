@@ -72,6 +72,8 @@ private:
     std::vector<ProcessRunner::Lessons> news_;
     ProcessRunner::Lessons lessons_;
     std::string waiting_for_;
+    /// An InternalError of another job, which ends the run.
+    std::exception_ptr internal_error_;
 };
 
 }  // namespace redeliver::tester

@@ -83,7 +83,8 @@ std::vector<Gap> survey_gaps(const Result& whole, CampaignResult& campaign) {
     gaps.list(Kind::inputs, Weight::listed, survey.refused, "requests that fail in their flow");
     gaps.list(Kind::inputs, Weight::listed, survey.read_only,
               "requests that write nothing that is compared");
-    gaps.list(Kind::faults, Weight::listed, not_retried, "retries of requests without a key");
+    gaps.list(Kind::faults, Weight::listed, not_retried,
+              "retries of requests without a key (use --with request-retried)");
     gaps.list(Kind::faults, Weight::listed, alone,
               "races of two customers, because a second run of the flow fails or is the same (use "
               "{key} in it)");

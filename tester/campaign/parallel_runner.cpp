@@ -8,11 +8,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "tester/campaign/internal_error.h"
+
 namespace redeliver::tester {
 namespace {
 
 /// Thrown into the trial of a job that must end.
-struct JobStopped : std::exception {};
+struct JobStopped : RunControl {};
 
 }  // namespace
 
@@ -47,6 +49,7 @@ Record ParallelRunner::run(const TrialPlan& plan) {
         std::optional<Record> record = await_next();
         if (record) return verified(plan, std::move(*record));
         stop_jobs();
+        if (internal_error_) std::rethrow_exception(internal_error_);
         fall_back(*failure_);
     }
     stop_jobs();
@@ -136,6 +139,10 @@ void ParallelRunner::run_job(std::uint32_t meeting) try {
     }
 } catch (const JobStopped&) {
     return;
+} catch (const InternalError& error) {
+    const std::lock_guard lock(mutex_);
+    internal_error_ = std::current_exception();
+    failure_ = error.what();
 } catch (const std::exception& error) {
     // If it has nothing to do with the other jobs, the trial fails again when it runs alone.
     const std::lock_guard lock(mutex_);
@@ -208,6 +215,11 @@ void ParallelRunner::rest() {
 void ParallelRunner::turn_to(const FlowOperation& operation) {
     alone().turn_to(operation);
     if (pool_) pool_->follow_first();
+}
+
+void ParallelRunner::read_alone(const std::function<void(const ProcessRunner&)>& read) {
+    const std::lock_guard lock(mutex_);
+    read(alone_);
 }
 
 ProcessRunner& ParallelRunner::alone() {

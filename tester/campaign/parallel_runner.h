@@ -49,6 +49,8 @@ public:
     /// Stops the jobs, and returns the runner of trials that run alone. It knows what all jobs have
     /// observed.
     ProcessRunner& alone();
+    /// Calls `read` with that runner while the jobs go on. It may lack their latest observations.
+    void read_alone(const std::function<void(const ProcessRunner&)>& read);
     std::uint32_t jobs() const { return jobs_; }
     /// Why trials stopped running side by side. Empty if they did not.
     const std::string& why_serial() const { return why_serial_; }
@@ -91,6 +93,8 @@ private:
     std::uint32_t jobs_to_meet_ = 0;
     std::uint32_t most_jobs_met_ = 1;
     std::optional<std::string> failure_;
+    /// An InternalError of a job, which ends the run.
+    std::exception_ptr internal_error_;
     std::string waiting_for_;
 };
 

@@ -7,6 +7,7 @@
 
 #include "sim/ensure.h"
 #include "tester/campaign/effects_command.h"
+#include "tester/campaign/internal_error.h"
 #include "tester/process/not_testable.h"
 #include "tester/servers/database_address.h"
 #include "tester/trial/trial.h"
@@ -93,6 +94,7 @@ TrialContext ProcessRunner::context() {
             gate_,
             pool_,
             effects_,
+            other_writes_,
             numbers_,
             calibration_,
             shortcuts_,
@@ -112,6 +114,7 @@ void ProcessRunner::copy_baseline(const ProcessRunner& other) {
     recoveries_ = other.recoveries_;
     seen_ = other.seen_;
     effects_.copy_choice(other.effects_);
+    other_writes_.copy_baseline(other.other_writes_);
     numbers_.start_after(other.numbers_);
     shared_publisher_.copy_baseline(other.shared_publisher_);
     has_checked_clock_ = true;
@@ -140,20 +143,53 @@ void ProcessRunner::turn_to(const FlowOperation& operation) {
 }
 
 void ProcessRunner::end_baseline() {
+    other_writes_.end_baseline();
     if (!before_faults_) before_faults_ = {calibration_, shortcuts_, seen_.requests};
 }
 
 Record ProcessRunner::run(const TrialPlan& plan) {
     if (plan.fault) end_baseline();
-    if (plan == TrialPlan{.processes = plan.processes})
-        if (auto record = evaluator_->take_baseline(plan.processes))
-            return evaluator_->conclude(plan, std::move(*record));
-    return plan.confirms ? confirm(plan) : run_until_unspoilt(plan);
+    Record record;
+    const auto work = [&] {
+        std::optional<Record> spare;
+        if (plan == TrialPlan{.processes = plan.processes})
+            spare = evaluator_->take_baseline(plan.processes);
+        record = spare           ? evaluator_->conclude(plan, std::move(*spare))
+                 : plan.confirms ? confirm(plan)
+                                 : run_until_unspoilt(plan);
+    };
+    // The first trial also sets up the data, so only a new runner can repeat it.
+    calibration_.has_baseline ? repeat_after_internal_error(trial_name(plan), work) : work();
+    return record;
 }
 
 void ProcessRunner::complete(std::size_t trial) {
-    must_repeat_ = false;
-    evaluator_->complete(trial);
+    repeat_after_internal_error("a control", [&] {
+        must_repeat_ = false;
+        evaluator_->complete(trial);
+    });
+}
+
+void ProcessRunner::repeat_after_internal_error(const std::string& trial,
+                                                const std::function<void()>& work) {
+    const std::optional<std::string> error = internal_error_in(work);
+    if (!error) return;
+    const std::string note = repeated_trial_note(trial, *error);
+    options_.on_notice("warning", note);
+    const std::optional<std::string> again = internal_error_in([&] {
+        // The trial may have learnt half of something, or have changed what it meant to restore.
+        if (before_faults_) {
+            calibration_ = before_faults_->calibration;
+            const RequestHistory history = std::exchange(seen_.requests, before_faults_->requests);
+            for (const auto& [name, reason] : history.skipped())
+                seen_.requests.add_skipped(name, reason);
+        }
+        evaluator_->abandon_trial();
+        stop();
+        work();
+    });
+    if (again) throw InternalError(fmt::format("internal error in {}, twice: {}", trial, *again));
+    seen_.internal_errors.insert(note);
 }
 
 /// Other trials neither teach this one anything nor learn from it.
@@ -274,8 +310,9 @@ Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
     start_first_time();
     Record record = evaluator_->learn(plan, messages);
     if (must_repeat_) return record;
-    calibration_.needs_single_messages |= effects_.needs_single_messages();
-    if (calibration_.needs_single_messages && record.unpublished.empty() && messages > 1) {
+    calibration_.needs_single_messages |= effects_.needs_single_messages(record);
+    const bool has_several = record.unpublished.empty() && messages > 1;
+    if (calibration_.needs_single_messages && (has_several || record.effects.empty())) {
         prepare({Processes::fresh});
         record = run_trial(plan, messages);
     }
@@ -341,6 +378,7 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
     describe_servers(record);
     if (!message_.is_ordered()) record.order.clear();
     if (messages == 0) return record;
+    if (!before_faults_ && !plan.fault && plan.clock == Clock::stands) effects_.check_total(record);
     record.start = start_;
     if (options_.logs_first_stacks && pool_.logs_stacks() && !plan.only_tries_request &&
         !must_repeat_)

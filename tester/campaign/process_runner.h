@@ -9,6 +9,7 @@
 
 #include "tester/campaign/coverage.h"
 #include "tester/campaign/evaluator.h"
+#include "tester/effects/other_writes.h"
 #include "tester/history/record.h"
 #include "tester/sandbox/sandbox.h"
 #include "tester/trial/shared_publisher.h"
@@ -69,6 +70,7 @@ public:
     void turn_to(const FlowOperation& operation);
 
     /// The first trial must have no fault. It throws unless that trial shows the workers at work.
+    /// Any later one is repeated after an internal error, and throws InternalError after a second.
     Record run(const TrialPlan& plan);
     /// Starts the workers for the next trial, and returns when they wait for a message.
     void start() { prepare({}); }
@@ -89,6 +91,10 @@ public:
     bool is_hasty() const;
     Usage usage(const Baseline& baseline) const;
     std::shared_ptr<const Evidence> evidence() const { return evaluator_->evidence(); }
+    /// Other jobs do not add to this one.
+    std::shared_ptr<const Evidence> copy_of_evidence() const {
+        return evaluator_->copy_of_evidence();
+    }
     /// The trial of the first processes, if they have logged their stacks.
     const std::optional<Record>& first_stacks() const { return first_stacks_; }
     /// The real time that the last start of all workers has taken.
@@ -112,6 +118,7 @@ private:
     void aim_at(const FlowOperation& operation) override { options_.setup.operation = operation; }
 
     TrialContext context();
+    void repeat_after_internal_error(const std::string& trial, const std::function<void()>& work);
     Record confirm(const TrialPlan& plan);
     Record run_until_unspoilt(const TrialPlan& plan);
     Record run_once(const TrialPlan& plan);
@@ -144,6 +151,7 @@ private:
     Gate gate_{time_};
     PrivateNetwork network_{gate_, options_.topology, servers_, options_.setup, sandbox_.get()};
     EffectCounter effects_;
+    OtherWrites other_writes_{options_.setup, effects_, servers_.all()};
     WorkerPool pool_;
     MessageNumbers numbers_;
     SharedPublisher shared_publisher_;

@@ -6,6 +6,7 @@
 
 #include "sim/ensure.h"
 #include "tester/campaign/evidence_gaps.h"
+#include "tester/campaign/internal_error.h"
 #include "tester/endings/job_libraries.h"
 #include "tester/endings/questions.h"
 
@@ -15,21 +16,16 @@ namespace {
 /// The run has ended before it had a plan.
 struct NoBaseline : std::exception {};
 
-std::string fault_text(const TrialPlan& plan) {
-    return plan.fault ? fmt::format("'{}' at {}", plan.fault->fault.name, plan.fault->at.name())
-                      : "the baseline";
-}
-
 std::string missing_text(const std::vector<TrialPlan>& missing,
                          const std::vector<Finding>& findings) {
     if (!missing.empty())
         return fmt::format(
-            "the verdict needs trials that were not run, for {}{}", fault_text(missing.front()),
+            "the verdict needs trials that were not run, for {}{}", trial_name(missing.front()),
             missing.size() > 1 ? fmt::format(" and {} more", missing.size() - 1) : "");
     const auto unconfirmed = std::ranges::find(findings, 0U, &Finding::tries);
     if (unconfirmed == findings.end()) return {};
     return "the verdict needs a trial that was not run, to confirm " +
-           fault_text(unconfirmed->plan);
+           trial_name(unconfirmed->plan);
 }
 
 void list_answers(const CampaignResult& campaign, const UserAnswers& answers, Summary& summary) {
@@ -50,6 +46,21 @@ void list_answers(const CampaignResult& campaign, const UserAnswers& answers, Su
     summary.gaps.push_back({.kind = Gap::Kind::option,
                             .text = "these answers were not needed: " + listed(needless),
                             .names = needless});
+}
+
+/// An older file keeps its exit code. Returns the answers, with a yes to each question that is new.
+UserAnswers note_newer_questions(const StoredRun& run, const CampaignResult& campaign,
+                                 Summary& summary) {
+    UserAnswers answers = run.setup.claims;
+    for (const Tried& tried : every_trial(campaign))
+        for (const auto& [place, claim, seen] : tried.assumptions)
+            if (const ClaimInfo* const info = claim_in(claim);
+                info->claim == Claim::written_twice && info->generation > run.fault_generation &&
+                answers.emplace(claim, true).second)
+                summary.notes.push_back(fmt::format(
+                    "after '{}', {}: with files of the newest version, this is a question",
+                    tried.fault.fault.name, seen));
+    return answers;
 }
 
 void list_libraries(const StoredRun& run, Summary& summary) {
@@ -127,7 +138,7 @@ Summary summarize(const StoredRun& run, const CampaignPlan& plan, CampaignResult
                 strikes_at_start({.fault = fault}) ? campaign.starts.tried : campaign.tried, fault,
                 &Tried::fault) == 0)
             campaign.untried.push_back(fault);
-    summary.questions = raise_questions(campaign, run.setup.claims);
+    summary.questions = raise_questions(campaign, note_newer_questions(run, campaign, summary));
     list_answers(campaign, run.setup.claims, summary);
     if (run.evidence) list_libraries(run, summary);
     summary.ignored = run.setup.ignored;

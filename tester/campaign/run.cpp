@@ -8,6 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "tester/campaign/confirmed_findings.h"
+#include "tester/campaign/internal_error.h"
 #include "tester/campaign/operation_merge.h"
 #include "tester/campaign/review.h"
 #include "tester/campaign/run_context.h"
@@ -25,24 +27,38 @@ bool lacks_a_topic(std::string_view log) {
         [&](const char* words) { return log.find(words) != std::string_view::npos; });
 }
 
+/// The first trial also starts the servers and sets up the data, so the runner cannot repeat it.
+Result repeated_after_error_at_start(Listener& listener, const std::function<Result()>& run) {
+    Result result = run();
+    if (!result.error_at_start) return result;
+    const std::string note = repeated_trial_note("the first trial", *result.error_at_start);
+    listener.on_notice("warning", note);
+    result = run();
+    result.summary.notes.push_back(note);
+    return result;
+}
+
 class Run {
 public:
-    Run(const Options& options, RunContext& context) : options_(options), context_(context) {}
+    using Save = std::function<void(const Result& so_far)>;
+
+    Run(const Options& options, RunContext& context, Save save)
+        : options_(options), context_(context), save_(std::move(save)) {}
 
     Result finish() && {
-        try {
+        attempt([this] {
             if (options_.replayed)
                 replay(*options_.replayed);
             else if (options_.setup.has_flows() && !is_of_operation())
                 test_flows();
             else
                 try_everything();
-        } catch (const NotTestable& error) {
-            fail(error);
-        } catch (const OutOfTime&) {
-            summary_.stopped = "--seconds ran out before the first trial";
-        } catch (const Interrupted&) {
-            result_.is_interrupted = true;
+        });
+        // The error was in the making of the result itself.
+        if (result_.has_internal_error && !result_.campaign && checkpoint_) {
+            std::string error = summary_.stopped;
+            result_ = std::move(*checkpoint_);
+            stop_for(std::move(error));
         }
         if (options_.setup.is_application() && !summary_.stopped.empty() && !result_.failure &&
             !is_of_operation())
@@ -57,26 +73,58 @@ private:
 
     bool is_of_operation() const { return !options_.setup.operation.requests.empty(); }
 
+    /// Calls `work`. If an exception ends it, the result says why.
+    void attempt(const std::function<void()>& work) try {
+        const std::optional<std::string> error = internal_error_in(work);
+        if (!error) return;
+        if (!has_begun_) result_.error_at_start = error;
+        stop_for("internal error: " + *error);
+    } catch (const InternalError& error) {
+        stop_for(error.what());
+    } catch (const NotTestable& error) {
+        fail(error);
+    } catch (const OutOfTime&) {
+        summary_.stopped = "--seconds ran out before the first trial";
+    } catch (const Interrupted&) {
+        summary_.stopped = "the run was interrupted";
+        result_.is_interrupted = true;
+    }
+
+    void stop_for(std::string internal_error) {
+        summary_.stopped = std::move(internal_error);
+        summary_.passes = false;
+        result_.has_internal_error = true;
+    }
+
     void test_flows() {
         const FlowSurvey& survey = result_.survey.emplace(
             context_.runner().alone().survey([this](const auto& label, std::size_t index) {
                 return choose_operation(options_, label, index);
             }));
         refuse_unknown_operations(options_, survey);
+        has_begun_ = true;
         listener_.on_survey(survey);
         result_.operations.resize(survey.operations.size());
         std::size_t failed = 0;
+        std::optional<std::string> error;
         for (std::size_t i = 0; i < survey.operations.size() && !context_.is_past_deadline(); ++i) {
             if (survey.operations[i].state != FoundOperation::State::chosen) continue;
             Options own = options_;
             own.setup.operation = survey.operations[i].operation;
             own.shard.reset();
             listener_.on_operation(own.setup.operation);
-            const Result& result = result_.operations[i] = Run(own, context_).finish();
+            const auto save = [this, i](const Result& so_far) { save_operation(i, so_far); };
+            const Result& result = result_.operations[i] =
+                repeated_after_error_at_start(listener_, [&] {
+                    Result first = Run(own, context_, save).finish();
+                    if (first.failure || first.error_at_start) context_.runner().stop();
+                    return first;
+                });
             result_.is_interrupted = result.is_interrupted;
-            if (result.failure) context_.runner().stop();
             failed += has_confirmed_finding(result) ? 1U : 0U;
-            if (result.is_interrupted ||
+            if (result.has_internal_error)
+                error = fmt::format("in {}, {}", own.setup.operation.label, result.summary.stopped);
+            if (result.is_interrupted || error ||
                 (options_.enough_findings > 0 && failed >= options_.enough_findings))
                 break;
         }
@@ -86,6 +134,16 @@ private:
             summary_.stopped = "--seconds ran out";
         summary_.seconds = seconds();
         summary_.service_starts = context_.start_log().counts();
+        if (error) stop_for(*error);
+    }
+
+    void save_operation(std::size_t index, const Result& so_far) {
+        Result whole = result_;
+        whole.operations.at(index) = so_far;
+        merge_operations(whole, options_.shard.has_value());
+        whole.summary.stopped = not_ended;
+        whole.summary.seconds = seconds();
+        save_(checkpoint_.emplace(std::move(whole)));
     }
 
     void fail(const NotTestable& error) {
@@ -126,35 +184,65 @@ private:
 
     void try_everything() {
         if (is_of_operation()) context_.runner().turn_to(options_.setup.operation);
-        CampaignResult campaign;
-        const CampaignPlan plan = campaign_plan(campaign);
-        try {
-            try_every_fault([this](const TrialPlan& trial) { return run_trial(trial); }, plan,
-                            [this](const Record& first) { inspect(first); }, campaign);
-            // The next operation gets the same processes.
-            if (is_of_operation()) context_.runner().rest();
-            revise(campaign);
-            if (!is_of_operation()) context_.runner().stop();
-            if (!campaign.is_finished && !plan.has_time()) summary_.stopped = "--seconds ran out";
-        } catch (const OutOfTime&) {
-            summary_.stopped = "--seconds ran out";
-            if (!campaign.is_planned && !context_.last_wait().empty())
-                summary_.stopped += " while waiting for " + context_.last_wait();
-        } catch (const Interrupted&) {
-            summary_.stopped = "the run was interrupted";
-            result_.is_interrupted = true;
-        } catch (const NotTestable& error) {
-            if (campaign.tried.empty() && campaign.findings.empty()) throw;
-            campaign.is_finished = false;
-            fail(error);
-        }
-        store_observations(campaign);
+        CampaignResult& campaign = campaign_;
+        const CampaignPlan plan = campaign_plan();
+        bool has_ended = false;
+        attempt([&] {
+            run_campaign(plan);
+            has_ended = true;
+        });
+        if (!has_ended) confirmed_.add_to(campaign.findings);
+        if (result_.error_at_start ||
+            (result_.failure && campaign.tried.empty() && campaign.findings.empty()))
+            return;
+        if (result_.failure || result_.has_internal_error) campaign.is_finished = false;
+        add_observations(context_.runner().alone(), result_, stored_);
+        stored_->evidence = context_.runner().alone().evidence();
         summary_ = summarize(*stored_, plan, campaign);
         if (const std::optional<Record>& record = context_.runner().alone().first_stacks())
             keep_sources(*record, campaign);
-        if (!options_.setup.is_application() && !result_.is_interrupted && !result_.failure)
+        if (!options_.setup.is_application() && !result_.is_interrupted && !result_.failure &&
+            !result_.has_internal_error)
             find_sources(campaign);
         result_.campaign = std::move(campaign);
+    }
+
+    void run_campaign(const CampaignPlan& plan) try {
+        try_every_fault([this](const TrialPlan& trial) { return run_trial(trial); }, plan,
+                        [this](const Record& first) { inspect(first); }, campaign_);
+        // The next operation gets the same processes.
+        if (is_of_operation()) context_.runner().rest();
+        revise(campaign_);
+        if (!is_of_operation()) context_.runner().stop();
+        if (!campaign_.is_finished && !plan.has_time()) summary_.stopped = "--seconds ran out";
+    } catch (const OutOfTime&) {
+        confirmed_.add_to(campaign_.findings);
+        summary_.stopped = "--seconds ran out";
+        if (!campaign_.is_planned && !context_.last_wait().empty())
+            summary_.stopped += " while waiting for " + context_.last_wait();
+    }
+
+    void on_confirmed(const Finding& finding) {
+        if (confirmed_.add(finding))
+            if (const auto error = internal_error_in([this] { save_checkpoint(); }))
+                listener_.on_notice("warning", "the findings so far are not saved: " + *error);
+        listener_.on_confirmed(finding, seconds());
+    }
+
+    /// Works on copies, because the campaign and its jobs go on.
+    void save_checkpoint() {
+        Result so_far = result_;
+        so_far.summary.stopped = not_ended;
+        CampaignResult& campaign = so_far.campaign.emplace(campaign_);
+        campaign.is_finished = false;
+        campaign.findings = confirmed_.all();
+        const auto stored = std::make_shared<StoredRun>(*stored_);
+        context_.runner().read_alone([&](const ProcessRunner& runner) {
+            add_observations(runner, so_far, stored);
+            stored->evidence = runner.copy_of_evidence();
+        });
+        so_far.summary = summarize(*stored, plan_without_listener(), campaign);
+        save_(checkpoint_.emplace(std::move(so_far)));
     }
 
     void keep_sources(const Record& record, CampaignResult& campaign) {
@@ -186,6 +274,9 @@ private:
             summary_.notes.emplace_back("there are no source lines, because --seconds ran out");
         } catch (const Interrupted&) {
             result_.is_interrupted = true;
+        } catch (const InternalError& error) {
+            summary_.notes.push_back(
+                fmt::format("there are no source lines, because of an {}", error.what()));
         }
     }
 
@@ -207,7 +298,8 @@ private:
                 .optional_faults = faults_.optional,
                 .is_sample = is_application && !needs_all_steps,
                 .faults_at_all_steps = options_.with,
-                .confirms_at_once = is_application && options_.seconds.has_value()};
+                .confirms_at_once = is_application && options_.seconds.has_value(),
+                .may_retry_without_key = faults_.may_retry_without_key};
     }
 
     CampaignPlan plan_without_listener() const {
@@ -229,7 +321,7 @@ private:
                                                  !runner.evidence()->facts.needs_fresh_processes});
     }
 
-    CampaignPlan campaign_plan(const CampaignResult& campaign) {
+    CampaignPlan campaign_plan() {
         stored_->plan = lasting_plan();
         CampaignPlan plan = plan_without_listener();
         // A trial is of little use without the time to confirm what it finds.
@@ -237,7 +329,7 @@ private:
             return !context_.is_past_deadline(
                 std::min(timing::long_grace - 2 * confirmation_time_, Milliseconds()));
         };
-        plan.on_planned = [this, &campaign] { listener_.on_planned(campaign, estimate(campaign)); };
+        plan.on_planned = [this] { listener_.on_planned(campaign_, estimate(campaign_)); };
         plan.on_queued = [this](const auto& trials) { context_.runner().queue(trials); };
         plan.limits_long_outages = [this] {
             const bool is_wanted = std::ranges::count(options_.only, Fault::long_outage) > 0 ||
@@ -245,13 +337,11 @@ private:
             return stored_->limits_long_outages =
                        !context_.runner().alone().has_worker_clock() && !is_wanted;
         };
-        plan.on_trial = [this, &campaign](std::size_t done, std::size_t of) {
-            account_time(campaign);
+        plan.on_trial = [this](std::size_t done, std::size_t of) {
+            account_time(summary_);
             listener_.on_trial(done, of);
         };
-        plan.on_confirmed = [this](const Finding& finding) {
-            listener_.on_confirmed(finding, seconds());
-        };
+        plan.on_confirmed = [this](const Finding& finding) { on_confirmed(finding); };
         plan.is_hasty = [this] { return stored_->is_hasty = context_.runner().alone().is_hasty(); };
         return plan;
     }
@@ -285,6 +375,7 @@ private:
         plan.can_run = [&](const TrialPlan& trial) {
             return trials.has(trial) || !context_.is_past_deadline();
         };
+        plan.on_confirmed = [this](const Finding& finding) { on_confirmed(finding); };
         const auto run = [&](const TrialPlan& trial) {
             if (!trials.has(trial)) return run_trial(trial);
             Record record = trials.take(trial);
@@ -315,6 +406,7 @@ private:
     }
 
     void inspect(const Record& first) {
+        has_begun_ = true;
         result_.broker = context_.runner().alone().entry_description();
         summary_.effects_from = options_.setup.compares_data()
                                     ? "the data of the application"
@@ -329,40 +421,41 @@ private:
     }
 
     /// The group of trials that ran last gets the time since the others.
-    void account_time(const CampaignResult& campaign) {
-        double& latest = !campaign.random.tried.empty()   ? summary_.on_random
-                         : !campaign.pairs.tried.empty()  ? summary_.on_pairs
-                         : !campaign.starts.tried.empty() ? summary_.on_starts
-                                                          : summary_.on_singles;
+    void account_time(Summary& summary) const {
+        double& latest = !campaign_.random.tried.empty()   ? summary.on_random
+                         : !campaign_.pairs.tried.empty()  ? summary.on_pairs
+                         : !campaign_.starts.tried.empty() ? summary.on_starts
+                                                           : summary.on_singles;
         latest = 0;
-        latest = seconds() - summary_.on_singles - summary_.on_starts - summary_.on_pairs -
-                 summary_.on_random;
+        latest = seconds() - summary.on_singles - summary.on_starts - summary.on_pairs -
+                 summary.on_random;
     }
 
-    void store_observations(const CampaignResult& campaign) {
-        summary_.seconds = seconds();
-        account_time(campaign);
-        const ProcessRunner& runner = context_.runner().alone();
-        result_.broker = runner.entry_description();
-        result_.effect_places = runner.effects().chosen();
-        for (std::string& note : runner.notes()) summary_.notes.push_back(std::move(note));
+    void add_observations(const ProcessRunner& runner, Result& result,
+                          const std::shared_ptr<StoredRun>& stored) const {
+        Summary& summary = result.summary;
+        summary.seconds = seconds();
+        account_time(summary);
+        result.broker = runner.entry_description();
+        result.effect_places = runner.effects().chosen();
+        for (std::string& note : runner.notes()) summary.notes.push_back(std::move(note));
         if (!context_.runner().why_serial().empty())
-            summary_.notes.push_back(
+            summary.notes.push_back(
                 "trials ran one at a time, as with --jobs 1, in case the workers of different "
                 "trials disturb each other: " +
                 context_.runner().why_serial());
         if (options_.setup.is_application() && !is_of_operation())
-            summary_.service_starts = context_.start_log().counts();
-        stored_->broker = result_.broker;
-        stored_->effect_places = result_.effect_places;
-        stored_->usage = runner.usage(campaign.baseline);
-        stored_->summary = summary_;
-        stored_->evidence = runner.evidence();
-        if (!stored_->campaign.empty()) result_.stored = stored_;
+            summary.service_starts = context_.start_log().counts();
+        stored->broker = result.broker;
+        stored->effect_places = result.effect_places;
+        stored->usage = runner.usage(campaign_.baseline);
+        stored->summary = summary;
+        if (!stored->campaign.empty()) result.stored = stored;
     }
 
     const Options& options_;
     RunContext& context_;
+    Save save_;
     const Topology& topology_ = context_.topology();
     Listener& listener_ = context_.listener();
     Moment began_ = std::chrono::steady_clock::now();
@@ -377,6 +470,12 @@ private:
                                               .fault_generation = options_.fault_generation,
                                               .shard = options_.shard,
                                               .faults_left_out = faults_.left_out});
+    /// Whether the first trial, or the survey of the flows, has ended.
+    bool has_begun_ = false;
+    CampaignResult campaign_;
+    ConfirmedFindings confirmed_{campaign_, options_.known};
+    /// The last result that was saved.
+    std::optional<Result> checkpoint_;
     /// As the campaign has seen them.
     std::map<TrialId, std::vector<Breach>> violations_;
     /// The longest that a confirmation in an application has taken.
@@ -384,8 +483,11 @@ private:
 };
 
 Result run_once(const Options& options, const Topology& topology, Listener& listener) {
-    RunContext context(options, topology, listener);
-    return Run(options, context).finish();
+    return repeated_after_error_at_start(listener, [&] {
+        RunContext context(options, topology, listener);
+        const auto save = [&](const Result& so_far) { listener.on_checkpoint(so_far); };
+        return Run(options, context, save).finish();
+    });
 }
 
 Result run_on_any_broker(const Options& options, const Topology& topology, Listener& listener) {

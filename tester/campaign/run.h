@@ -78,13 +78,21 @@ struct Result {
     bool is_interrupted = false;
     /// Why the workers could not be tested, or not to the end.
     std::optional<NotTestable> failure = {};
+    /// A bug in redeliver has ended the run. `summary.stopped` describes it.
+    bool has_internal_error = false;
+    /// Its text, if it came before the end of the first trial.
+    std::optional<std::string> error_at_start = {};
 };
 
 /// The case that replays a finding.
 Case case_of(const Finding& finding, const Result& result);
 
 /// A listener throws this to end the run with the results so far.
-struct Interrupted : std::exception {};
+struct Interrupted : RunControl {};
+
+/// The `Summary::stopped` of a checkpoint.
+inline constexpr std::string_view not_ended =
+    "the run is still going on or was killed, so this report is incomplete";
 
 /// Hears what happens while a run goes on.
 class Listener {
@@ -106,6 +114,9 @@ public:
     virtual void on_trial(std::size_t /*done*/, std::size_t /*of*/) {}
     /// A finding is confirmed long before the campaign ends.
     virtual void on_confirmed(const Finding& /*finding*/, double /*seconds*/) {}
+    /// Just before that, if the finding has a new cause: the result so far, which is incomplete. It
+    /// has only confirmed findings, and those of the last call are among them.
+    virtual void on_checkpoint(const Result& /*so_far*/) {}
 };
 
 /// Tests the services of the topology, or replays the case of the options. No worker outlives it.

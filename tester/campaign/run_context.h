@@ -10,7 +10,7 @@
 namespace redeliver::tester {
 
 /// Thrown into a running trial when --seconds and a short grace period have passed.
-struct OutOfTime : std::exception {};
+struct OutOfTime : RunControl {};
 
 /// The processes and the time of one command, which the operations of its flows share.
 class RunContext {

@@ -56,6 +56,7 @@ void ProcessRunner::learn_from(const Lessons& other) {
                                      theirs.writes_without_step.end());
     seen_.unparsed.insert(theirs.unparsed.begin(), theirs.unparsed.end());
     seen_.slow_services.insert(theirs.slow_services.begin(), theirs.slow_services.end());
+    seen_.internal_errors.insert(theirs.internal_errors.begin(), theirs.internal_errors.end());
     calibration_.has_claims |= other.calibration.has_claims;
     calibration_.longest_threshold =
         std::max(calibration_.longest_threshold, other.calibration.longest_threshold);
@@ -95,6 +96,11 @@ Usage ProcessRunner::usage(const Baseline& baseline) const {
         for (const char* const host : {"127.0.0.1", "[::1]"})
             usage.other_servers.erase(Peer{host, port}.text());
     usage.own_gaps = evaluator_->gaps(baseline, usage);
+    if (const std::set<std::string> places = other_writes_.places(); !places.empty())
+        usage.own_gaps.push_back(
+            {.kind = Gap::Kind::effects,
+             .text = "lost writes and wrong values besides the effect: " + listed(places),
+             .limits_result = true});
     // A write may also be the one step of a request that repeats too often to get more.
     std::set<std::string> writes = seen_.writes_without_step;
     for (const Step& step : baseline.points.steps) writes.erase(step.name());
@@ -118,6 +124,7 @@ std::string ProcessRunner::unparsed() const {
 
 std::vector<std::string> ProcessRunner::notes() const {
     std::vector<std::string> notes = refusals();
+    notes.insert(notes.end(), seen_.internal_errors.begin(), seen_.internal_errors.end());
     for (const model::Server* const server : servers_.all())
         for (std::string& note : server->notes()) notes.push_back(std::move(note));
     // These are about the messages that redeliver publishes and follows.
@@ -129,8 +136,10 @@ std::vector<std::string> ProcessRunner::notes() const {
         for (std::string& note : store->notes()) notes.push_back(std::move(note));
     if (calibration_.needs_single_messages)
         notes.emplace_back(
-            "the keys of the messages are hidden from redeliver, so every trial has a single "
-            "message");
+            calibration_.has_hidden_keys
+                ? "the keys of the messages are hidden from redeliver, so every trial has a single "
+                  "message"
+                : "the effect names no message, so every trial has a single message");
     if (!pool_.has_clock())
         notes.push_back(fmt::format(
             "workers run in real time, because {}: trials wait out every timer and outage, and a "

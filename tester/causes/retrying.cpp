@@ -248,7 +248,8 @@ CauseRows retrying_causes() {
          .repairs = with_repairs_by_effect(
              "Insert the request's own id, such as its idempotency key, under a unique constraint "
              "in the same transaction as the work. If the id is there, skip the work and answer as "
-             "before."),
+             "before. If the request changes the state of a row, make the work depend on an UPDATE "
+             "that matches only the old state."),
          .lesson = "fresh-key"},
         {.name = "other-answer",
          .title = "{service} answers a repeated request with another id",

@@ -83,7 +83,8 @@ Violations repeated(const History& history) {
     if (differs(history.record, TableDifference::Kind::repeated)) return {1};
     Violations messages;
     for (const auto& [message, times] : history.expected)
-        if (count_of(history.record.effects, message) > times &&
+        if ((count_of(history.record.effects, message) > times ||
+             history.record.repeated_writes.contains(message)) &&
             !history.record.unpublished.contains(message))
             messages.push_back(message);
     return messages;
@@ -209,6 +210,8 @@ bool is_about_data(Promise promise) {
 }
 
 std::string place_of(const Breach& breach, const Record& record) {
+    if (breach.promise == Promise::none_twice && record.repeated_writes.contains(breach.message))
+        return record.repeated_writes.at(breach.message);
     for (const auto& [place, effects] : record.effects_by_place) {
         const std::uint32_t count = count_of(effects, breach.message);
         if (breach.promise == (count == 0 ? Promise::none_lost : Promise::none_twice) && count != 1)

@@ -100,12 +100,14 @@ void KnownBreaches::read(std::string_view line, const scenarios::Place& place) {
         is_same_text(content.substr(0, version.size()), version)) {
         const std::string_view number = trimmed(content.substr(version.size()));
         // By the version, from 1.
-        constexpr std::array generations = {1, 2, 2, 3, 3, 3, 4, 4, 4, 5};
+        constexpr std::array<int, accept_file_version> generations = {1, 2, 2, 3, 3, 3,
+                                                                      4, 4, 4, 5, 6};
         std::size_t found = generations.size();
         while (found > 0 && std::to_string(found) != number) --found;
         if (found == 0)
-            throw scenarios::BadInput(place, fmt::format("found version '{}', expected 1 to 10",
-                                                         scenarios::printable(number, 60)));
+            throw scenarios::BadInput(
+                place, fmt::format("found version '{}', expected 1 to {}",
+                                   scenarios::printable(number, 60), accept_file_version));
         fault_generation_ = generations.at(found - 1);
         endings_.set_version(static_cast<int>(found));
         return;
@@ -175,9 +177,8 @@ std::string KnownBreaches::Rule::text() const {
 
 int KnownBreaches::fault_generation() const {
     // No older file has only answers, so they need no line with the version.
-    constexpr int generation_with_answers = 5;
     return !answers_.empty() && answers_.size() == size() && fault_generation_ == 1
-               ? generation_with_answers
+               ? generation_of(answers_)
                : fault_generation_;
 }
 
@@ -234,7 +235,9 @@ std::string KnownBreaches::text(int fault_generation) const {
             "valid under\n# any fault. Read each one, and delete those that are wrong. * stands "
             "for any text.\n";
     // The oldest version that can hold the lines.
-    if (fault_generation > 4)
+    if (std::max(fault_generation, generation_of(answers_)) > 5)
+        text += "version 11\n";
+    else if (fault_generation > 4)
         text += "version 10\n";
     else if (fault_generation > 3)
         text += endings_.size() + answers_.size() > 0 ? "version 9\n" : "version 7\n";

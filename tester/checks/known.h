@@ -15,8 +15,9 @@
 
 namespace redeliver::tester {
 
-/// An application's test reads it without --accept, and `redeliver review` writes it.
+/// A test reads it without --accept, and `redeliver review` writes it.
 inline constexpr const char* default_accept_file = "redeliver-accept.txt";
+inline constexpr int accept_file_version = 11;
 
 /// The violations that --accept allows, such as the duplicates of at-least-once delivery. A file
 /// has one on each line:

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "tester/effects/effect_counter.h"
+#include "tester/effects/increments.h"
 #include "tester/messages/message_template.h"
 #include "tester/messages/message_tracker.h"
 #include "tester/messages/request_history.h"
@@ -81,7 +82,10 @@ EffectCounter::Places EffectCounter::candidates_for(const Group& messages, const
     return places;
 }
 
-bool EffectCounter::needs_single_messages() {
+bool EffectCounter::needs_single_messages(const Record& first) {
+    if (!total_ && !pattern_ && !setup_.compares_data() && first.effects.empty() && present_total())
+        total_.emplace();
+    if (total_) return true;
     return expected_.size() > 1 && setup_.effects_in &&
            calls_without_key().contains(*setup_.effects_in);
 }
@@ -100,6 +104,16 @@ std::set<std::string> EffectCounter::calls_without_key() {
 
 void EffectCounter::choose(Record& first) {
     const Tallies tallies = tally_places();
+    if (total_) {
+        if (!command_) chosen_ = {{EffectPlace::Kind::counter, setup_.effects_in.value()}};
+        if (total_->growth() == 0)
+            throw NotTestable(fmt::format(
+                "no effect was seen: {} shows a number, but a message does not change it",
+                source()));
+        total_->learn_amount();
+        is_chosen_ = true;
+        return list_unchecked(tallies);
+    }
     if (!command_ && !pattern_) chosen_ = candidates(tallies);
     if (!command_ && !pattern_)
         for (const EffectPlace& place : candidates(tallies, Names::ignored))
@@ -115,7 +129,7 @@ void EffectCounter::choose(Record& first) {
         std::set<std::uint32_t> values;
         for (const auto& [message, value] : tally.effects) values.insert(value);
         if (place.kind == EffectPlace::Kind::counter && !tally.counts_increments &&
-            *values.rbegin() > 2)
+            *values.rbegin() > (increments_ && increments_->has_counted_by_hand() ? 2U : 1U))
             units_[place] = values.size() == 1 ? *values.begin() : 0;
     }
     if (!command_ && !pattern_) find_optional_places(tallies);
@@ -229,6 +243,10 @@ void EffectCounter::refuse_missing_effects(const Tallies& tallies, const std::st
         if (!queues_.contains(masked(place.name)))
             hint = fmt::format("to count {}{}, use --effects-in '{}'", text(place),
                                tally.expires ? ", which expire" : "", place.name);
+    if (const auto total = increments_ ? increments_->first_key() : std::nullopt;
+        total && !setup_.effects_in && tally_lines({*total}, keys_).effects.empty())
+        hint = fmt::format("to count the total that all messages share, use --effects-in '{}'",
+                           *total);
     if (setup_.postgres && !setup_.is_producer)
         hint += fmt::format(
             "; if the database remembers {} from a run with another --out, empty it", key);

@@ -109,18 +109,61 @@ void EffectCounter::add_output_line(std::string_view line) {
     output_lines_.push_back(plain);
 }
 
+void EffectCounter::run_command(const std::function<void()>& attend) {
+    if (!command_) return;
+    const auto start = std::chrono::steady_clock::now();
+    last_printed_ = run_shell(*command_, std::max(setup_.patience, timing::count_timeout), attend);
+    is_slow_ = std::chrono::steady_clock::now() - start > timing::slow_count;
+}
+
+std::optional<double> EffectCounter::present_total() {
+    if (command_) return only_number_in(last_printed_.text);
+    for (model::Server* const server : servers_)
+        for (const model::Place& place : server->places())
+            if (place.name == setup_.effects_in) return sum_of(place);
+    return {};
+}
+
+void EffectCounter::read_total(const std::function<void()>& attend) {
+    if (!total_) return;
+    run_command(attend);
+    total_->begin(present_total().value_or(0));
+}
+
+std::string EffectCounter::count_total(Record& record) {
+    SharedTotal& total = total_.value();
+    total.set(present_total().value_or(0));
+    // The trial may have published further messages, to wake a worker or to see if it is deaf.
+    Group others;
+    for (const Step& step : record.steps)
+        if (step.message > 0 && !expected_.contains(step.message)) others.insert(step.message);
+    const std::optional<std::uint32_t> additions = total.additions();
+    record.effects.clear();
+    if (additions > others.size() && !expected_.empty())
+        record.effects[*expected_.begin()] = *additions - static_cast<std::uint32_t>(others.size());
+    if (additions) return {};
+    return fmt::format("the total has grown by {}, which is no multiple of the baseline's {}",
+                       total.growth(), total.amount().value());
+}
+
+void EffectCounter::check_total(const Record& baseline) const {
+    if (!total_ || !is_chosen_ || baseline.ending == Record::Ending::undecided ||
+        expected_.empty() || baseline.effects == Effects{{*expected_.begin(), 1}})
+        return;
+    throw NotTestable(fmt::format(
+        "without any fault, {} grew by {} for one message and by {} for another: give all messages "
+        "the same amount with --message, or name an effect that shows their keys",
+        source(), total_->amount().value(), total_->growth()));
+}
+
 std::string EffectCounter::count(Record& record, const std::function<void()>& attend) {
+    run_command(attend);
+    if (total_) return count_total(record);
     if (!command_ && !pattern_) {
         const Tallies tallies = tally_places();
         fill_in(tallies, is_chosen_ ? chosen_ : candidates(tallies), record);
         compare_watched(tallies, record);
         return {};
-    }
-    if (command_) {
-        const auto start = std::chrono::steady_clock::now();
-        last_printed_ =
-            run_shell(*command_, std::max(setup_.patience, timing::count_timeout), attend);
-        is_slow_ = std::chrono::steady_clock::now() - start > timing::slow_count;
     }
     Tally tally = tally_lines(command_ ? new_lines() : output_lines_, keys_);
     record.effects = std::move(tally.effects);

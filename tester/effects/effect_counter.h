@@ -15,6 +15,7 @@
 
 #include "model/server.h"
 #include "tester/effects/effects.h"
+#include "tester/effects/shared_total.h"
 #include "tester/process/shell_command.h"
 #include "tester/topology/setup.h"
 
@@ -48,9 +49,13 @@ public:
     /// Calls `skip`, and keeps counting the effects that expire meanwhile.
     void keep_expiring(const std::function<void()>& skip);
 
-    /// Whether --effects-in names calls in which no key can be seen. They can be counted only in
-    /// trials with a single message.
-    bool needs_single_messages();
+    /// Whether the effect is a call or a total in which no key can be seen. It can be counted only
+    /// in trials with a single message.
+    bool needs_single_messages(const Record& first);
+    /// Call it before a trial publishes anything.
+    void read_total(const std::function<void()>& attend);
+    /// After a baseline. Throws NotTestable if its message has added another amount than the first.
+    void check_total(const Record& baseline) const;
     /// Decides after the first trial which places are checked. Throws NotTestable if there is none,
     /// or if the user must choose.
     void choose(Record& first);
@@ -78,6 +83,10 @@ private:
     };
 
     std::vector<std::string> new_lines() const;
+    void run_command(const std::function<void()>& attend);
+    /// What --effects or --effects-in shows, if that is a number.
+    std::optional<double> present_total();
+    std::string count_total(Record& record);
     Tallies tally_places();
     /// For the messages of all inputs, and for those of one.
     Places candidates(const Tallies& tallies, Names names = Names::count) const;
@@ -98,6 +107,8 @@ private:
     /// Null if no place that counts needs it.
     std::shared_ptr<Increments> increments_;
     std::set<std::string> queues_;
+    /// Set if the effect is such a total.
+    std::optional<SharedTotal> total_;
 
     std::vector<std::string> keys_;
     Group expected_;

@@ -21,6 +21,10 @@ void Increments::executed(const std::vector<model::redis::wire::ExecutedCommand>
                           bool changed_data) {
     if (!changed_data) return;
     for (const auto& [database, words] : commands) {
+        if (words.front() == "SET" && words.size() > 2)
+            values_[{database, words[1], ""}].insert(words[2]);
+        for (std::size_t i = 3; words.front() == "HSET" && i < words.size(); i += 2)
+            values_[{database, words[1], words[i - 1]}].insert(words[i]);
         const bool has_field = words.front().starts_with("HINCRBY");
         const bool subtracts = words.front().starts_with("DECR");
         if ((!has_field && !subtracts && !words.front().starts_with("INCR")) ||
@@ -31,6 +35,12 @@ void Increments::executed(const std::vector<model::redis::wire::ExecutedCommand>
             ++amounts_[{database, words[1], has_field ? words[2] : ""}]
                       [subtracts ? -amount : amount];
     }
+}
+
+bool Increments::has_counted_by_hand() const {
+    return std::ranges::any_of(values_, [](const auto& each) {
+        return each.second.contains("1") && each.second.contains("2");
+    });
 }
 
 std::optional<std::uint32_t> Increments::repeats(const model::Place& place,

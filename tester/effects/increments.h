@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -20,10 +21,20 @@ public:
     /// It follows the servers for as long as it lives.
     static std::shared_ptr<Increments> in(const std::vector<model::Server*>& servers);
 
-    void clear() { amounts_.clear(); }
+    void clear() {
+        amounts_.clear();
+        values_.clear();
+    }
+    /// Whether SET or HSET has given some string or field a 1, and later a 2.
+    bool has_counted_by_hand() const;
     /// How often the same increments were made to this string or field of a hash. Nothing if
     /// increments do not explain its value.
     std::optional<std::uint32_t> repeats(const model::Place& place, const model::Item& item) const;
+    /// One of the keys that were incremented.
+    std::optional<std::string> first_key() const {
+        if (amounts_.empty()) return {};
+        return std::get<1>(amounts_.begin()->first);
+    }
 
     void executed(const std::vector<model::redis::wire::ExecutedCommand>& commands,
                   bool changed_data) override;
@@ -33,6 +44,8 @@ private:
     using Counter = std::tuple<std::uint32_t, std::string, std::string>;
     /// How often each amount was added.
     std::map<Counter, std::map<double, std::uint32_t>> amounts_;
+    /// The values that were set.
+    std::map<Counter, std::set<std::string>> values_;
 };
 
 }  // namespace redeliver::tester

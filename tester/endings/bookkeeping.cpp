@@ -11,9 +11,12 @@
 namespace redeliver::tester {
 namespace {
 
-/// Such a table exists because messages and requests come more than once.
-bool tracks_deliveries(const std::string& table) {
-    return is_named_like(table, "idempotency inbox outbox dedup processed webhook");
+/// Such a table exists because messages and requests come more than once. It has an entry for
+/// each, unlike a counter of Redis that they all share.
+bool tracks_deliveries(const std::string& table, const std::string& column) {
+    const bool is_shared =
+        table.starts_with("Redis ") && column == "value" && table.find('*') == std::string::npos;
+    return !is_shared && is_named_like(table, "idempotency inbox outbox dedup processed webhook");
 }
 
 /// A row that is never updated, and says how an attempt went or is a new kind of event. A second
@@ -171,7 +174,7 @@ std::optional<Explanation> Bookkeeping::of_cell(const RowPattern* pattern, const
     };
     for (const auto& [claim, fits, is_likely] :
          {Candidate{Claim::counts_attempts, has_risen(usual, found, attempts),
-                    is_spare || is_counted_once(usual) || tracks_deliveries(change.place)},
+                    is_spare || is_counted_once(usual) || tracks_deliveries(change.place, column)},
           Candidate{Claim::holds_error,
                     is_unset(usual) && !is_unset(found) && !increment_of(*found)},
           Candidate{Claim::holds_lease, !is_number},

@@ -4,90 +4,130 @@
 #include <set>
 
 namespace redeliver::tester {
-namespace {
-
-void recognise_sign(const std::string& place, ColumnRoles& roles) {
-    for (const JobLibrary& library : every_job_library())
-        if (is_ignored(library.signs, place)) roles.libraries.insert(&library);
-}
-
-}  // namespace
 
 const std::vector<JobLibrary>& every_job_library() {
     static const std::vector<JobLibrary> table = {
         {.name = "arq",
-         .signs = {"Redis arq:job:*", "Redis arq:queue*"},
+         .signs = {"Redis arq:job:*", "Redis arq:queue*", "Redis arq:in-progress:*",
+                   "Redis arq:retry:*", "Redis arq:result:*"},
          .storage = {"Redis arq:*"},
          .jobs = {"Redis arq:queue"}},
+        {.name = "asynq",
+         .signs = {"Redis asynq:{*}:*", "Redis asynq:{*}:t:*", "Redis asynq:queues",
+                   "Redis asynq:servers*", "Redis asynq:workers*"},
+         .storage = {"Redis asynq:*"},
+         .jobs = {"*}:pending", "*}:active", "*}:scheduled", "*}:retry", "*}:g:*"}},
         {.name = "Bee-Queue",
-         .signs = {"Redis bq:*:jobs"},
+         .signs = {"Redis bq:*:jobs", "Redis bq:*:id", "Redis bq:*:waiting", "Redis bq:*:active",
+                   "Redis bq:*:stall*"},
          .storage = {"Redis bq:*"},
          .jobs = {"*:waiting", "*:active", "*:delayed"}},
         {.name = "BullMQ",
-         .signs = {"Redis bull:*:id", "Redis bull:*:stalled-check"},
+         .signs = {"Redis bull:*:id", "Redis bull:*:events", "Redis bull:*:meta",
+                   "Redis bull:*:marker", "Redis bull:*:wait"},
          .storage = {"Redis bull:*:*"},
          .jobs = {"*:wait", "*:active", "*:delayed", "*:prioritized", "*:paused",
-                  "*:waiting-children"}},
+                  "*:waiting-children"},
+         .signs_needed = 3},
+        {.name = "BullMQ",
+         .signs = {"bullmq.*", "bullmq.job", "bullmq.event", "bullmq.meta"},
+         .storage = {"bullmq.*"},
+         .jobs = {"bullmq.job"},
+         .state = "state",
+         .final_states = {"completed", "failed"}},
+        // BullMQ has these keys too, so it comes first.
+        {.name = "Bull",
+         .signs = {"Redis bull:*:id", "Redis bull:*:stalled-check", "Redis bull:*:wait",
+                   "Redis bull:*:active", "Redis bull:*:delayed", "Redis bull:*:lock"},
+         .storage = {"Redis bull:*:*"},
+         .jobs = {"*:wait", "*:active", "*:delayed", "*:paused"}},
         {.name = "Celery",
-         .signs = {"Redis unacked_index", "Redis _kombu.binding.*", "django_celery_results_*"},
+         .signs = {"Redis unacked", "Redis unacked_index", "Redis unacked_mutex", "Redis _kombu.*",
+                   "Redis _kombu.binding*", "*celery*-meta-*", "Redis celery-task*",
+                   "django_celery_results_*", "*celery*_taskresult"},
          .storage = {"Redis unacked", "Redis unacked_index", "Redis unacked_mutex",
-                     "Redis _kombu.binding.*", "Redis celery-task-meta-*",
+                     "Redis _kombu.binding*", "Redis celery-task-meta-*",
                      "Redis celery-taskset-meta-*", "django_celery_results_*"},
          .jobs = {"Redis unacked_index"},
          .recovers_by_polls = true},
         {.name = "DBOS",
-         .signs = {"dbos.workflow_status"},
+         .signs = {"dbos.*", "dbos.workflow_status"},
          .storage = {"dbos.*"},
          .jobs = {"dbos.workflow_status"},
          .state = "status",
          .final_states = {"SUCCESS", "ERROR", "CANCELLED", "MAX_RECOVERY_ATTEMPTS_EXCEEDED"}},
+        // SQLite has no schemas.
+        {.name = "DBOS",
+         .signs = {"workflow_status", "operation_outputs"},
+         .storage = {"workflow_status", "workflow_input", "workflow_output", "workflow_events*",
+                     "workflow_schedules", "operation_outputs", "application_versions"},
+         .jobs = {"workflow_status"},
+         .state = "status",
+         .final_states = {"SUCCESS", "ERROR", "CANCELLED", "MAX_RECOVERY_ATTEMPTS_EXCEEDED"}},
         {.name = "Dramatiq",
-         .signs = {"Redis dramatiq:*.msgs"},
-         .storage = {"Redis dramatiq:*"},
+         .signs = {"Redis dramatiq:*", "Redis dramatiq:*.msgs", "Redis dramatiq:__heartbeats__",
+                   "Redis dramatiq:__acks__.*"},
+         .storage = {"Redis dramatiq:*", "Redis dramatiq-results:*"},
          // The dead letters are in NAME.XQ.msgs.
-         .jobs = {"*[!Q].msgs", "*.DQ.msgs"},
+         .jobs = {"*[!Q].msgs", "*[!X]Q.msgs", "*[!.]XQ.msgs"},
          .recovers_by_polls = true},
         {.name = "graphile-worker",
-         .signs = {"graphile_worker.*"},
+         .signs = {"graphile_worker.*", "graphile_worker._private_*", "graphile_worker.job*"},
          .storage = {"graphile_worker.*"},
          .jobs = {"*._private_jobs", "*.jobs"}},
         {.name = "Huey",
-         .signs = {"Redis huey.*"},
+         .signs = {"Redis huey.*", "Redis huey.redis.*", "Redis huey.schedule.*",
+                   "Redis huey.results.*"},
          .storage = {"Redis huey.*"},
-         .jobs = {"Redis huey.redis.*", "Redis huey.schedule.*"}},
+         .jobs = {"Redis huey.redis.*", "Redis huey.schedule.*", "Redis huey.leases.*"}},
+        {.name = "Huey",
+         .signs = {"huey_*", "huey_task", "huey_schedule", "huey_kv"},
+         .storage = {"huey_task", "huey_schedule", "huey_kv", "huey_counter"},
+         .jobs = {"huey_task", "huey_schedule"}},
         {.name = "pg-boss",
-         .signs = {"pgboss.*"},
+         .signs = {"pgboss.*", "pgboss.j*", "pgboss.version", "pgboss.queue"},
          .storage = {"pgboss.*"},
          .jobs = {"pgboss.j*"},
          .state = "state",
          .final_states = {"completed", "cancelled", "failed", "expired"}},
         {.name = "Procrastinate",
-         .signs = {"procrastinate_jobs"},
+         .signs = {"procrastinate_*", "procrastinate_jobs", "procrastinate_workers"},
          .storage = {"procrastinate_*"},
          .jobs = {"procrastinate_jobs"},
          .state = "status",
          .final_states = {"succeeded", "cancelled", "failed", "aborted"}},
         {.name = "RQ",
-         .signs = {"Redis rq:job:*"},
+         .signs = {"Redis rq:job:*", "Redis rq:queue*", "Redis rq:wip:*", "Redis rq:worker*",
+                   "Redis rq:finished:*", "Redis rq:results:*"},
          .storage = {"Redis rq:*"},
          .jobs = {"Redis rq:queue:*", "Redis rq:wip:*", "Redis rq:scheduled:*",
-                  "Redis rq:deferred:*"}},
+                  "Redis rq:deferred:*", "Redis rq:ready:*", "Redis rq:rl:*:rate_limited"}},
         {.name = "SAQ",
-         .signs = {"Redis saq:job:*"},
+         .signs = {"Redis saq:job:*", "Redis saq:*:incomplete", "Redis saq:*:queued",
+                   "Redis saq:*:active", "Redis saq:*:stats*"},
          .storage = {"Redis saq:*"},
          .jobs = {"*:incomplete"}},
+        {.name = "SAQ",
+         .signs = {"saq_*", "saq_jobs", "saq_stats"},
+         .storage = {"saq_jobs", "saq_stats", "saq_versions"},
+         .jobs = {"saq_jobs"},
+         .state = "status",
+         .final_states = {"complete", "failed", "aborted"}},
         {.name = "Sidekiq",
-         .signs = {"Redis stat:processed"},
+         .signs = {"Redis stat:processed*", "Redis stat:failed*", "Redis processes",
+                   "Redis process_cleanup", "Redis queues", "Redis [jh]|*"},
          .storage = {"Redis stat:processed*", "Redis stat:failed*", "Redis processes",
-                     "Redis queues", "Redis retry", "Redis schedule", "Redis dead", "Redis [jh]|*"},
-         .jobs = {"Redis retry", "Redis schedule"}},
+                     "Redis process_cleanup", "Redis queues", "Redis retry", "Redis schedule",
+                     "Redis dead", "Redis [jh]|*"},
+         .jobs = {"Redis retry", "Redis schedule"},
+         .signs_needed = 3},
         {.name = "Steady Queue",
-         .signs = {"steady_queue_job", "steady_queue_process"},
+         .signs = {"steady_queue_*", "steady_queue_job", "steady_queue_process"},
          .storage = {"steady_queue_*"},
          .jobs = {"*_readyexecution", "*_claimedexecution", "*_scheduledexecution",
                   "*_blockedexecution"}},
         {.name = "Taskiq",
-         .signs = {"Redis autoclaim:taskiq*", "Redis taskiq"},
+         .signs = {"Redis *taskiq*", "Redis autoclaim:taskiq*", "Redis taskiq"},
          .storage = {"Redis autoclaim:taskiq*", "Redis taskiq"},
          .jobs = {"Redis taskiq"}},
     };
@@ -100,18 +140,28 @@ bool JobLibrary::is_unfinished_job(const Change& change) const {
     return cell == change.cells.end() || std::ranges::count(final_states, cell->second.value) == 0;
 }
 
-void recognise_libraries(const std::vector<TrialWrites>& trials, ColumnRoles& roles) {
-    std::set<std::string> places;
-    for (const TrialWrites& trial : trials) {
-        places.insert(trial.temporary_places.begin(), trial.temporary_places.end());
-        for (const Write& write : trial.writes) places.insert(write.place);
-    }
-    for (const std::string& place : places) recognise_sign(place, roles);
+void recognise_libraries(const std::set<std::string>& places, ColumnRoles& roles) {
+    const auto is_seen = [&](const std::string& sign) {
+        const IgnoreList pattern = {sign};
+        return std::ranges::any_of(places,
+                                   [&](const auto& place) { return is_ignored(pattern, place); });
+    };
+    for (const JobLibrary& library : every_job_library())
+        if (std::ranges::count_if(library.signs, is_seen) >= library.signs_needed &&
+            std::ranges::count(roles.libraries, library.storage, &JobLibrary::storage) == 0)
+            roles.libraries.insert(&library);
 }
 
-void recognise_libraries(const std::vector<std::string>& commands, ColumnRoles& roles) {
+void recognise_libraries(const std::vector<const TrialWrites*>& trials,
+                         const std::vector<std::string>& commands, ColumnRoles& roles) {
+    std::set<std::string> places;
+    for (const TrialWrites* const trial : trials) {
+        places.insert(trial->temporary_places.begin(), trial->temporary_places.end());
+        for (const Write& write : trial->writes) places.insert(write.place);
+    }
     for (const std::string& command : commands)
-        recognise_sign("Redis " + command.substr(command.find(' ') + 1), roles);
+        places.insert("Redis " + command.substr(command.find(' ') + 1));
+    recognise_libraries(places, roles);
 }
 
 const JobLibrary* library_of(const ColumnRoles& roles, const std::string& place) {

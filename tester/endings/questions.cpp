@@ -63,6 +63,17 @@ constexpr std::array claim_table = {
               .words = "may stay unchecked",
               .hides = "a lost or repeated write",
               .names = ""},
+    ClaimInfo{.claim = Claim::written_twice,
+              .words = "may be written twice",
+              .hides = "an amount or a row that is added twice",
+              .names = "",
+              .generation = 6},
+    ClaimInfo{.claim = Claim::not_retried,
+              .words = "without a key are not retried",
+              .hides = "work that is done twice when a client, a proxy or a user tries again",
+              .names = "",
+              .question = "Can you rule out that a failed request is sent again?",
+              .generation = 6},
 };
 
 std::string in_snake_case(std::string_view name) {

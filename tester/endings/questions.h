@@ -17,7 +17,9 @@ enum class Claim : std::uint8_t {
     row_per_attempt,
     may_remain,
     per_replica,
-    unchecked
+    unchecked,
+    written_twice,
+    not_retried
 };
 
 struct ClaimInfo {
@@ -29,6 +31,10 @@ struct ClaimInfo {
     /// A difference whose name has one of these words, in the singular or the plural, is a question
     /// and no finding. A name never makes a pass.
     std::string_view names;
+    /// A yes to this makes the claim true.
+    std::string_view question = "Is this intended?";
+    /// With a file from before this generation of faults, the question is only a note.
+    int generation = 5;
 };
 
 std::span<const ClaimInfo> every_claim();

@@ -111,9 +111,10 @@ Reference::Reference(Evidence evidence)
       details_(evidence_.ignored, background_.places()) {
     sim::ensure(evidence_.baselines.size() > 1, "only several baselines show what varies");
     roles_.has_fixed_clock = evidence_.has_fixed_clock;
-    recognise_libraries(evidence_.baselines, roles_);
-    recognise_libraries(evidence_.idle, roles_);
-    recognise_libraries(evidence_.commands, roles_);
+    std::vector<const TrialWrites*> without_faults;
+    for (const auto* const list : {&evidence_.baselines, &evidence_.idle})
+        for (const TrialWrites& trial : *list) without_faults.push_back(&trial);
+    recognise_libraries(without_faults, evidence_.commands, roles_);
     using Target = std::pair<std::string, Operation>;
     std::deque<std::vector<Change>> trials;
     std::map<Target, std::vector<Samples>> rows;

@@ -335,6 +335,7 @@ void members(Of<CampaignPlan> /*type*/, auto& io, auto& it) {
     io("is_sample", it.is_sample);
     io("faults_at_all_steps", it.faults_at_all_steps);
     io("confirms_at_once", it.confirms_at_once);
+    io("may_retry_without_key", it.may_retry_without_key);
 }
 
 void members(Of<EffectPlace> /*type*/, auto& io, auto& it) {

@@ -52,6 +52,9 @@ struct SentCall {
     bool is_rival() const { return role == Role::overlapping || role == Role::following; }
 };
 
+/// The `Event::what` of a call that is sent again after it has failed.
+inline constexpr std::string_view retry_event = "is retried";
+
 /// The failure of a call whose command still runs.
 inline constexpr std::string_view never_ends = "it never ends";
 

@@ -216,6 +216,10 @@ struct Record {
     std::map<std::string, Effects> effects_by_place = {};
     /// Empty if the order does not matter.
     EffectOrder order = {};
+    /// Only for workers: the places besides the effects that a message has added to again.
+    std::set<Assumption> assumptions = {};
+    /// The same by the message, where the user has answered that this must not happen.
+    std::map<std::uint32_t, std::string> repeated_writes = {};
 
     /// Only in the test of an application, whose one request is message 1.
     std::optional<ApplicationResult> application = {};

@@ -4,6 +4,8 @@
 #include <array>
 #include <cctype>
 #include <cstdint>
+#include <optional>
+#include <span>
 #include <vector>
 
 namespace redeliver::tester {
@@ -29,8 +31,8 @@ std::size_t behind(std::string_view sql, std::string_view end, std::size_t from)
     return found == std::string_view::npos ? sql.size() : found + end.size();
 }
 
-/// Names, brackets and semicolons; no comments, and of texts only that they are there.
-Tokens tokens_of(std::string_view sql, Naming naming) {
+/// Names and `signs`; no comments, and of texts only that they are there.
+Tokens tokens_of(std::string_view sql, Naming naming, std::string_view signs = "();") {
     Tokens tokens;
     // The parts of `"public"."paid"` are one name.
     const auto add_name = [&](std::string_view name) {
@@ -60,7 +62,7 @@ Tokens tokens_of(std::string_view sql, Naming naming) {
             while (at < sql.size() && is_of_name(sql[at])) ++at;
             add_name(sql.substr(begin, at - begin));
         } else {
-            if (c == '(' || c == ')' || c == ';') tokens.emplace_back(1, c);
+            if (signs.find(c) != std::string_view::npos) tokens.emplace_back(1, c);
             ++at;
         }
     }
@@ -130,22 +132,101 @@ Named name_of_one(const Tokens& tokens, Naming naming) {
     return {Weight::writes, verb + (has_name ? named_behind(tokens, 0, verb) : "")};
 }
 
+/// The statement without what stands in brackets. A subquery has its own SET and WHERE.
+std::vector<std::size_t> outer_positions(const Tokens& tokens) {
+    std::vector<std::size_t> positions;
+    int depth = 0;
+    for (std::size_t i = 0; i < tokens.size(); ++i) {
+        depth -= tokens[i] == ")" ? 1 : 0;
+        if (depth == 0) positions.push_back(i);
+        depth += tokens[i] == "(" ? 1 : 0;
+    }
+    return positions;
+}
+
+/// `cents = cents + 5`, but not `cents = excluded.cents + 5`.
+bool builds_on_itself(std::span<const std::string> assignment) {
+    const auto column_of = [](const std::string& name) {
+        return in_capitals(name.substr(name.rfind('.') + 1));
+    };
+    const auto is_own = [&](const std::string& name) {
+        return column_of(name) == column_of(assignment.front()) &&
+               !in_capitals(name).starts_with("EXCLUDED.");
+    };
+    const auto adds = [](const std::string& token) {
+        constexpr std::array operators = {"+",         "-",     "*", "|", "ARRAY_APPEND",
+                                          "ARRAY_CAT", "CONCAT"};
+        return std::ranges::count(operators, in_capitals(token)) > 0;
+    };
+    return std::ranges::any_of(assignment.subspan(1), is_own) &&
+           std::ranges::any_of(assignment, adds);
+}
+
+void read_assignments(const Tokens& tokens, const std::vector<std::size_t>& outer,
+                      WritingStatement& write) {
+    std::optional<std::size_t> begin;
+    const auto add = [&](std::size_t end) {
+        if (!begin || *begin == end) return;
+        write.columns += tokens[*begin] + ",";
+        write.adds |= builds_on_itself(std::span(tokens).subspan(*begin, end - *begin));
+    };
+    for (const std::size_t at : outer) {
+        const std::string word = in_capitals(tokens[at]);
+        if (begin && (word == "WHERE" || word == "RETURNING" || word == "FROM")) return add(at);
+        if (word == ",") add(at);
+        if (word == "SET" || (begin && word == ",")) begin = at + 1;
+    }
+    add(tokens.size());
+}
+
+std::optional<WritingStatement> write_of_one(const Tokens& tokens) {
+    const std::vector<std::size_t> outer = outer_positions(tokens);
+    for (const std::size_t at : outer) {
+        const std::string verb = in_capitals(tokens[at]);
+        if (verb != "INSERT" && verb != "UPDATE" && verb != "DELETE" && verb != "COPY") {
+            if (in_capitals(tokens.front()) != "WITH" || verb == "SELECT") return {};
+            continue;
+        }
+        const std::string table = verb == "COPY"
+                                      ? named_behind(tokens, at, verb)
+                                      : read_or_write(tokens, at, verb).name.substr(verb.size());
+        if (table.empty() || (verb == "COPY" && named_behind(tokens, at, "FROM").empty()))
+            return {};
+        WritingStatement write = {.verb = verb, .table = table.substr(1)};
+        read_assignments(tokens, outer, write);
+        return write;
+    }
+    return {};
+}
+
+std::vector<Tokens> statements_in(Tokens tokens) {
+    std::vector<Tokens> statements(1);
+    for (std::string& token : tokens)
+        if (token == ";")
+            statements.emplace_back();
+        else
+            statements.back().push_back(std::move(token));
+    return statements;
+}
+
 }  // namespace
+
+std::vector<WritingStatement> writing_statements(std::string_view sql) {
+    std::vector<WritingStatement> writes;
+    for (const Tokens& statement : statements_in(tokens_of(sql, Naming::current, "();,+-*|")))
+        if (auto write = write_of_one(statement)) writes.push_back(std::move(*write));
+    return writes;
+}
+
+std::vector<std::string> words_outside_texts(std::string_view sql) {
+    return tokens_of(sql, Naming::current, "");
+}
 
 std::string statement_name(std::string_view sql, Naming naming) {
     Named heaviest;
-    Tokens statement;
-    Tokens tokens = tokens_of(sql, naming);
-    tokens.emplace_back(";");
-    for (std::string& token : tokens) {
-        if (token != ";") {
-            statement.push_back(std::move(token));
-            continue;
-        }
-        Named named = name_of_one(statement, naming);
-        if (named.weight > heaviest.weight) heaviest = std::move(named);
-        statement.clear();
-    }
+    for (const Tokens& statement : statements_in(tokens_of(sql, naming)))
+        if (Named named = name_of_one(statement, naming); named.weight > heaviest.weight)
+            heaviest = std::move(named);
     return heaviest.name;
 }
 

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace redeliver::tester {
 
@@ -12,6 +13,21 @@ enum class Naming : std::uint8_t { current, released };
 /// The name of SQL statements as a step: `INSERT payments`, `SELECT users`, `COMMIT`. Of several
 /// statements, one that ends a transaction counts most, then one that writes, then one that reads.
 std::string statement_name(std::string_view sql, Naming naming = Naming::current);
+
+struct WritingStatement {
+    /// `INSERT`, `UPDATE`, `DELETE` or `COPY`, as in the server's reply.
+    std::string verb = {};
+    std::string table = {};
+    /// Those after SET, also in ON CONFLICT DO UPDATE. Empty if there is no SET.
+    std::string columns = {};
+    /// A new value builds on the old one, as in `cents = cents + 5`.
+    bool adds = false;
+};
+
+/// Without the writes inside a WITH clause or a function, whose rows the server does not count.
+std::vector<WritingStatement> writing_statements(std::string_view sql);
+/// The keywords, names and numbers. Each quoted text is a `'`.
+std::vector<std::string> words_outside_texts(std::string_view sql);
 
 /// Whether a text is a query for rows, and not a command of the shell.
 bool is_query(std::string_view text);

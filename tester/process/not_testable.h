@@ -10,6 +10,9 @@
 
 namespace redeliver::tester {
 
+/// The base of exceptions that end or redirect a run on purpose.
+struct RunControl : std::exception {};
+
 /// Why a test cannot go on, and what to do about it, in one line.
 class NotTestable : public std::runtime_error {
 public:

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <mutex>
 
 #include <fmt/format.h>
 
@@ -9,6 +10,9 @@ namespace redeliver::tester {
 namespace {
 
 constexpr std::size_t half_of_limit = std::size_t{8} << 20U;
+
+/// The main thread saves a finding while the processes of other jobs go on printing.
+std::mutex text_mutex;
 
 bool is_stack_frame(std::string_view line) {
     const std::string_view text = line.substr(line.find_first_not_of(" \t"));
@@ -30,6 +34,7 @@ bool names_a_cause(std::string line) {
 }  // namespace
 
 void WorkerLog::append(std::string_view bytes) {
+    const std::scoped_lock lock(text_mutex);
     const std::size_t room = std::min(half_of_limit - head_.size(), bytes.size());
     head_ += bytes.substr(0, room);
     tail_ += bytes.substr(room);
@@ -40,6 +45,7 @@ void WorkerLog::append(std::string_view bytes) {
 }
 
 std::string WorkerLog::text() const {
+    const std::scoped_lock lock(text_mutex);
     if (dropped_ == 0) return head_ + tail_;
     return fmt::format("{}\n[redeliver dropped {} bytes here: a log keeps 16 MiB]\n{}", head_,
                        dropped_, tail_);

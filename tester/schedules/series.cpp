@@ -75,7 +75,7 @@ bool Series::is_heartbeat() const {
 
 AllSeries series_in(const TrialWrites& trial, const IgnoreList& ignored) {
     ColumnRoles roles = {.ignored = ignored};
-    recognise_libraries({trial}, roles);
+    recognise_libraries({&trial}, {}, roles);
     std::map<std::string, Series> by_shape;
     const std::vector<std::size_t> firsts = first_writes(trial.writes);
     std::map<std::size_t, std::vector<std::size_t>> rows;

@@ -134,13 +134,15 @@ bool came_with_kafka(Fault fault) {
 /// applications, the mail server, relays, hosts and TLS. Version 9 adds `env_file` and
 /// `allow_paths`, and version 10 `prepare`, `checks`, `compare_files` and CHECK. Version 11 adds
 /// several requests, and the fourth generation of faults. Version 12 adds `claims`, and version 13
-/// flows and `no_tls`. Version 14 adds schedules, and the fifth generation of faults.
+/// flows and `no_tls`. Version 14 adds schedules, and the fifth generation of faults. Version 15
+/// adds the claims of the sixth.
 std::uint64_t version_of(const Case& recorded) {
     const Setup& setup = recorded.setup;
     const TrialPlan plan = {.fault = recorded.fault, .then = recorded.then};
     int generation = 1;
     for (const PlannedFault& each : faults_of(plan))
         generation = std::max(generation, first_row(each.fault).generation);
+    if (generation_of(setup.claims) > 5) return 15;
     if (generation > 4 || setup.is_scheduled || plan.only_watches_schedule()) return 14;
     if (setup.has_flows() || setup.refuses_tls) return 13;
     if (!setup.claims.empty()) return 12;

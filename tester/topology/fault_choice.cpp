@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "tester/endings/questions.h"
+
 namespace redeliver::tester {
 namespace {
 
@@ -81,6 +83,15 @@ FaultChoice choose_faults(const Options& options, const Topology& topology) {
         if (!is_in(faults) && !is_in(defaults) && !is_in(options.without) && !is_refused)
             choice.optional.push_back(fault);
     }
+
+    const bool lacks_only_key = options.setup.has_request() && options.only.empty() &&
+                                std::ranges::count(faults, Fault::request_retried) == 0 &&
+                                std::ranges::count(options.without, Fault::request_retried) == 0 &&
+                                !options.setup.has_keyed_request();
+    choice.may_retry_without_key =
+        lacks_only_key && options.fault_generation >= info_of(Claim::not_retried).generation;
+    if (lacks_only_key && !choice.may_retry_without_key)
+        by_age.emplace_back("retries without a key");
 
     std::vector<std::string> reasons;
     if (!options.only.empty()) reasons.emplace_back("kinds of fault that --only leaves out");

@@ -15,6 +15,8 @@ struct FaultChoice {
     std::string left_out = {};
     /// Those that --with could add, because an ordinary worker does not survive them.
     std::vector<Fault> optional = {};
+    /// See `CampaignPlan::may_retry_without_key`.
+    bool may_retry_without_key = false;
 };
 
 FaultChoice choose_faults(const Options& options, const Topology& topology);

@@ -8,6 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "tester/endings/questions.h"
+
 #include "tester/durations.h"
 #include "tester/messages/message_template.h"
 #include "tester/messages/statements.h"
@@ -152,6 +154,34 @@ void check_sharding(const Options& options) {
             *options.accepted));
 }
 
+void keep_generation_of(const std::string& accept_file, int generation, Options& options) {
+    if (generation >= options.fault_generation) return;
+    options.fault_generation = generation;
+    options.old_file = fmt::format("{} has no line 'version {}'", accept_file, accept_file_version);
+}
+
+void read_accept_files(Options& options, const ReadFile& read_file) {
+    if (options.accepted) options.known = {};
+    const std::string file = options.accepted.value_or(default_accept_file);
+    if (!std::filesystem::exists(file)) return;
+    const std::string text = read_file(file);
+    const KnownBreaches known(text, file);
+    if (options.accepted) {
+        options.known = known;
+        keep_generation_of(file, known.fault_generation(), options);
+    } else if (options.setup.is_application()) {
+        options.known.read_all(text, file);
+        // The version of this file did not count before the sixth generation.
+        if (known.size() > 0)
+            keep_generation_of(file, std::max(known.fault_generation(), 5), options);
+    } else {
+        // Its violations are those of an application in the same folder.
+        for (const auto& [claim, is_true] : known.answers())
+            if (claim_in(claim)->claim == Claim::written_twice)
+                options.known.answer(claim, is_true);
+    }
+}
+
 }  // namespace
 
 void check_for_file(Options& options, const ReadFile& read_file) {
@@ -175,23 +205,7 @@ void prepare_for_run(Options& options, const ReadFile& read_file, bool has_typed
         throw std::invalid_argument(
             "test: a command after -- is required, such as: redeliver test -- python3 worker.py");
     if (options.shard) check_sharding(options);
-    // Later generations have no fault for this kind of test, so its files need no newer version.
-    const auto [generation, accept_version] = options.setup.is_application() ? std::pair(5, 10)
-                                              : options.setup.publish        ? std::pair(4, 7)
-                                                                             : std::pair(3, 4);
-    options.fault_generation = std::min(options.fault_generation, generation);
-    if (options.accepted) options.known = {};
-    if (options.accepted && std::filesystem::exists(*options.accepted)) {
-        options.known = KnownBreaches(read_file(*options.accepted), *options.accepted);
-        if (options.known.fault_generation() < options.fault_generation) {
-            options.fault_generation = options.known.fault_generation();
-            options.old_file =
-                fmt::format("{} has no line 'version {}'", *options.accepted, accept_version);
-        }
-    }
-    if (!options.accepted && options.setup.is_application() &&
-        std::filesystem::exists(default_accept_file))
-        options.known.read_all(read_file(default_accept_file), default_accept_file);
+    read_accept_files(options, read_file);
     for (const auto& [claim, is_true] : options.known.answers())
         options.setup.claims[claim] = is_true;
     check_servers_and_faults(options, read_file);

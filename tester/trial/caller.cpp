@@ -60,7 +60,7 @@ void Caller::send_next() {
             trial_.record.application.value().has_failed_without_effect =
                 trial_.writes != nullptr && trial_.writes->so_far(trial_.record).writes.empty() &&
                 std::ranges::none_of(trial_.record.traits, leaves_trace);
-        start(calls.size() - 1, "is retried");
+        start(calls.size() - 1, std::string(retry_event));
     } else if (waiting_.empty()) {
         const Call call = {trial_.ahead.at(0).at.request};
         trial_.mark_fired(trial_.ahead.begin());

@@ -352,13 +352,18 @@ void Injector::end_outage() {
         publisher_.publish_first_round();
 }
 
+void Injector::end_server_faults() {
+    trial_.gate.end_outage();
+    if (const auto fault = std::exchange(server_fault_, std::nullopt))
+        fault->server->heal(fault->name);
+    trial_.pool.prefer_last_replica(false);
+}
+
 void Injector::end_all() {
     if (trial_.faults.pause) resume();
-    trial_.gate.end_outage();
+    end_server_faults();
     silent_.reset_all();
-    if (server_fault_) server_fault_->server->heal(server_fault_->name);
     if (held_reply_) trial_.gate.answer(held_reply_->connection);
-    trial_.pool.prefer_last_replica(false);
     for (Worker& worker : trial_.pool.workers()) {
         // Its group would wait for it in the next trial. An application gets time for that.
         trial_.has_marked_workers |= worker.is_spare && worker.child && worker.style.has_groups &&

@@ -58,6 +58,8 @@ public:
     void end_overdue();
     /// Leaves the workers and servers as the next trial needs them.
     void end_all();
+    /// The part of that which would outlast the processes.
+    void end_server_faults();
 
 private:
     class Controls;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "tester/effects/other_writes.h"
 #include "tester/trial/shared_publisher.h"
 
 namespace redeliver::tester {
@@ -185,6 +186,22 @@ void Ledger::count_effects(const std::function<void()>& meanwhile) {
             trial_.seen.has_resent |= std::exchange(times, 1) > 1;
     log_new_effects(before);
     counted_at_ = trial_.time();
+}
+
+void Ledger::check_other_writes() {
+    const Messages expected = with_role(Role::expected);
+    if (trial_.setup.is_application() || expected.empty() || trial_.record.is_cut_short ||
+        trial_.record.ending == Record::Ending::undecided)
+        return;
+    if (!trial_.plan.fault) {
+        if (trial_.is_baseline()) trial_.other_writes.learn(published().size());
+        return;
+    }
+    // The writes may name no message. Then the one that the fault has hit is the likeliest.
+    const std::uint32_t hit = trial_.plan.fault->at.message;
+    trial_.other_writes.check(published().size(),
+                              std::ranges::count(expected, hit) > 0 ? hit : expected.front(),
+                              trial_.record);
 }
 
 void Ledger::count_before_step() {

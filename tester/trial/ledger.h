@@ -67,6 +67,8 @@ public:
     /// become older than --within.
     void count_before_step();
     void count_at_limit();
+    /// At the end of the trial of a worker.
+    void check_other_writes();
     /// Where the baseline leaves its finished messages, any finished message may stay.
     void learn_resting_places();
     /// Ends a trial in which this message comes again and again, and gets no further.

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "tester/effects/other_writes.h"
+
 namespace redeliver::tester {
 namespace {
 
@@ -341,6 +343,18 @@ void Requests::note_write_without_step(ConnectionId id, const Worker& worker) {
         trial_.seen.writes_without_step.insert(
             Step{.command = name_of(exchange, connection.request), .service = worker.service}
                 .name());
+}
+
+void Requests::note_other_writes(ConnectionId id) {
+    if (trial_.setup.is_application() || !ledger_.has_messages()) return;
+    const Gate::Connection& connection = trial_.gate.at(id);
+    const Exchange& exchange = exchanges_.at(id);
+    // What comes between two jumps of the clock, and names no message, comes from a timer.
+    const bool is_background =
+        exchange.messages.empty() &&
+        (trial_.seen.requests.is_background(exchange.shape) || trial_.progress.is_skipping());
+    trial_.other_writes.note(*connection.server, id, connection.request, connection.reply,
+                             ledger_.tracker(), exchange.messages, is_background);
 }
 
 Step Requests::last_step(const Exchange& exchange, const Worker& worker,

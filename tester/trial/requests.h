@@ -57,6 +57,8 @@ public:
     void count_skipped(ConnectionId id, Worker& worker);
     /// The same for one that has changed data. The result names it, unless it is background.
     void note_write_without_step(ConnectionId id, const Worker& worker);
+    /// For every executed request of a worker.
+    void note_other_writes(ConnectionId id);
 
     /// Numbers the next step of this name.
     Step next_step(const Exchange& exchange, const Worker& worker, const model::Request& request);

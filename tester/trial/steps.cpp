@@ -323,6 +323,10 @@ void Steps::note_holder(Worker& worker, std::uint32_t message, bool is_fetch, bo
         trial_.calibration.hold =
             std::max(trial_.calibration.hold, std::chrono::ceil<Milliseconds>(held));
     }
+    // The work took longer than --patience, so the clock has jumped and its length is unknown.
+    if (Calibration& known = trial_.calibration;
+        trial_.is_baseline() && hold->second.is_old && !is_fetch && known.shortest_threshold)
+        known.hold = std::max(known.hold, *known.shortest_threshold);
     if (settles) worker.in_hand.erase(hold);
 }
 

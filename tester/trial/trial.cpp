@@ -35,7 +35,7 @@ Trial::~Trial() {
     share_recoveries();
 }
 
-Record Trial::run() {
+Record Trial::run() try {
     begin();
     // Every wait has its own limit. This one ends workers that make progress for ever.
     const std::chrono::seconds limit = state_.setup.start_timeout.value_or(timing::start_timeout) +
@@ -60,6 +60,10 @@ Record Trial::run() {
     }
     finish();
     return std::move(state_.record);
+} catch (const std::exception&) {
+    // The next trial may use the same servers.
+    injector_.end_server_faults();
+    throw;
 }
 
 void Trial::begin() {
@@ -69,13 +73,7 @@ void Trial::begin() {
     state_.memory.shortcuts = state_.shortcuts;
     if (state_.setup.is_application()) state_.record.application.emplace();
     timekeeper_.rewind();
-    state_.gate.next_trial();
-    state_.effects.next_trial();
-    for (model::Server* const server : state_.servers.all()) server->next_trial();
-    for (Worker& worker : state_.pool.workers()) {
-        worker.next_trial();
-        if (worker.child) state_.record.logs.push_back(worker.log);
-    }
+    state_.forget_last_trial();
     if (state_.is_start_up()) timekeeper_.end_old_reads();
     observer_.begin();
     timeline_.skip_output();
@@ -99,14 +97,11 @@ void Trial::finish() {
     if (state_.is_baseline() && !state_.is_start_up() && !state_.plan.is_probe &&
         record.ending == Record::Ending::settled)
         state_.gate.expect_whole_requests();
+    ledger_.check_other_writes();
     state_.shortcuts = state_.memory.shortcuts;
     state_.has_marked_workers |= state_.may_workers_be_busy();
-    record.has_worker_clock = state_.pool.has_clock();
-    record.within = state_.setup.within;
-    if (!record.has_worker_clock) record.delays.clear();
-    record.skipped = state_.progress.skipped;
+    state_.record_times();
     record.later_timers = timekeeper_.later_timers();
-    record.lasted = state_.time() - record.skipped;
     record.took = std::chrono::duration_cast<std::chrono::microseconds>(real_now() - began_);
 }
 
@@ -303,6 +298,7 @@ void Trial::finish_request(ConnectionId id, Worker& worker) {
         ledger_.relocate();
         return injector_.inject(*late_fault, id, worker);
     }
+    requests_.note_other_writes(id);
     const bool is_log_empty =
         state_.writes != nullptr && state_.writes->note(state_, connection, worker, exchange.step);
     if (!exchange.step && connection.reply.changed_data && !is_log_empty)

@@ -16,6 +16,7 @@
 #include "tester/messages/message_numbers.h"
 #include "tester/messages/message_template.h"
 #include "tester/messages/request_history.h"
+#include "tester/process/not_testable.h"
 #include "tester/topology/topology.h"
 #include "tester/trial/gate.h"
 #include "tester/trial/recovery_history.h"
@@ -59,22 +60,25 @@ struct Observations {
     std::set<std::string> unparsed;
     /// The services that were still computing when --patience had passed.
     std::set<std::string> slow_services;
+    /// One note for each trial that an internal error has cost.
+    std::set<std::string> internal_errors;
     /// The servers whose outage has made a worker exit.
     std::set<std::string> fatal_outages;
 };
 
 /// The entry was only a guess, and a worker waits for messages on another server.
-struct WrongGuess : std::exception {
+struct WrongGuess : RunControl {
     explicit WrongGuess(std::string_view name) : server(name) {}
     std::string server;
 };
 
 /// The --publish command has not used the broker, and a worker has a port that it may have called.
-struct PublishesThroughService : std::exception {};
+struct PublishesThroughService : RunControl {};
 
 /// No service reads a queue or has a port, so only a schedule can give the application work.
-struct HasOnlySchedule : std::exception {};
+struct HasOnlySchedule : RunControl {};
 
+class OtherWrites;
 class SharedPublisher;
 class WriteRecorder;
 
@@ -89,6 +93,7 @@ struct TrialContext {
     Gate& gate;
     WorkerPool& pool;
     EffectCounter& effects;
+    OtherWrites& other_writes;
     MessageNumbers& numbers;
     Calibration& calibration;
     Shortcuts& shortcuts;

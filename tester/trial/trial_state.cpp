@@ -5,6 +5,8 @@
 
 #include "sim/ensure.h"
 
+#include "tester/effects/other_writes.h"
+
 namespace redeliver::tester {
 
 std::chrono::microseconds TrialState::time() const {
@@ -23,6 +25,26 @@ bool TrialState::do_server_clocks_run() const {
 void TrialState::pass_server_time(sim::Duration time) {
     server_time += time;
     for (model::Server* const server : servers.all()) server->set_time(server_start + server_time);
+}
+
+void TrialState::forget_last_trial() {
+    gate.next_trial();
+    effects.next_trial();
+    other_writes.next_trial();
+    for (model::Server* const server : servers.all()) server->next_trial();
+    for (Worker& worker : pool.workers()) {
+        worker.next_trial();
+        if (worker.child) record.logs.push_back(worker.log);
+    }
+    if (!is_start_up()) effects.read_total([this] { attend("the --effects command"); });
+}
+
+void TrialState::record_times() {
+    record.has_worker_clock = pool.has_clock();
+    record.within = setup.within;
+    if (!record.has_worker_clock) record.delays.clear();
+    record.skipped = progress.skipped;
+    record.lasted = time() - record.skipped;
 }
 
 bool TrialState::may_workers_be_busy() const {

@@ -66,6 +66,10 @@ struct TrialState : TrialContext {
     bool do_server_clocks_run() const;
     void pass_server_time(sim::Duration time);
 
+    /// Before the trial: resets what the servers, the workers and the counters keep for one trial.
+    void forget_last_trial();
+    /// When the trial is over: puts its times on the workers' clock into the record.
+    void record_times();
     /// When the trial is over: whether a worker may still be busy with a message that was left.
     bool may_workers_be_busy() const;
 

@@ -10,6 +10,7 @@ add_layer_tests(tester
         time_test.cpp
     TESTER
         accepted_endings_test.cpp
+        additions_test.cpp
         campaign_test.cpp
         conclude_test.cpp
         database_address_test.cpp
@@ -49,6 +50,9 @@ add_layer_tests(tester
         worker_state_test.cpp
     SHARED ../cli/program.cpp
     RUNS redeliver)
+
+# test_own_failures.py compiles it by itself. This target is for the linters.
+add_library(failing_calls MODULE EXCLUDE_FROM_ALL ../workers/failing_calls.cpp)
 
 # It needs database servers, so `./dev judge workers/schemas` runs it, and ctest does not.
 add_executable(store_writes EXCLUDE_FROM_ALL store_writes_test.cpp)

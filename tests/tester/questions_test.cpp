@@ -238,8 +238,8 @@ TEST(QuestionsProperty, NoAnswerHidesALostOrRepeatedWriteOfTheWork) {
                 }
             }
     }
-    // No comparison of rows offers `unchecked` or `per_replica`.
-    EXPECT_EQ(offered.size(), every_claim().size() - 2);
+    // No comparison of rows offers `unchecked`, `per_replica`, `written_twice` or `not_retried`.
+    EXPECT_EQ(offered.size(), every_claim().size() - 4);
     EXPECT_GT(found, 300);
 }
 

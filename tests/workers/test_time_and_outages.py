@@ -143,7 +143,7 @@ class ReleasedFiles(WithOneMessage):
         self.gives(2, texts, *arguments[:1], *without, *arguments[1:])
 
     def test_worker_file(self):
-        self.has_no_new_kinds('files/plain.json has no "worker_file": 13', "files/plain.json")
+        self.has_no_new_kinds('files/plain.json has no "worker_file": 14', "files/plain.json")
 
     def test_accept_file(self):
         file = "accept/no-unique-key.txt"

@@ -1,0 +1,163 @@
+#include "tester/effects/additions.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <iterator>
+#include <span>
+#include <utility>
+
+#include <boost/algorithm/string/predicate.hpp>
+
+#include "tester/messages/statements.h"
+
+namespace redeliver::tester {
+namespace {
+
+using WriteKind = CommittedWrite::Kind;
+
+bool is_small_number(std::string_view text) {
+    // The seconds since 1970 have ten.
+    constexpr std::size_t most_digits = 9;
+    if (text.starts_with('-')) text.remove_prefix(1);
+    return !text.empty() && text.substr(0, text.find('.')).size() <= most_digits &&
+           text.find_first_not_of("0123456789.") == std::string_view::npos;
+}
+
+std::string small_numbers_in(std::span<const std::string> words) {
+    std::string numbers;
+    for (const std::string& word : words)
+        if (is_small_number(word)) numbers += word + " ";
+    return numbers;
+}
+
+/// Its texts are the statements, each followed by its parameters.
+std::string small_numbers_in(const model::Request& request) {
+    std::vector<std::string> words;
+    for (const std::string& text : request.texts)
+        if (!writing_statements(text).empty())
+            std::ranges::move(words_outside_texts(text), std::back_inserter(words));
+        else  // A parameter in binary form is followed by its digits.
+            words.push_back(text.substr(text.rfind(' ') + 1));
+    return small_numbers_in(words);
+}
+
+struct ServerMessage {
+    char type = 0;
+    std::string_view body;
+};
+
+/// Those that end a statement, report an error or end a request.
+std::vector<ServerMessage> outcomes_in(std::string_view bytes) {
+    constexpr std::size_t head_size = 5;
+    std::vector<ServerMessage> messages;
+    while (bytes.size() >= head_size) {
+        std::size_t size = 0;
+        for (const char c : bytes.substr(1, 4)) size = size << 8U | static_cast<unsigned char>(c);
+        size = std::clamp(size + 1, head_size, bytes.size());
+        const std::string_view body = bytes.substr(head_size, size - head_size);
+        if (bytes.front() == 'C' || bytes.front() == 'E' || bytes.front() == 'Z')
+            messages.push_back({bytes.front(), body.substr(0, body.find('\0'))});
+        bytes.remove_prefix(size);
+    }
+    return messages;
+}
+
+std::string_view verb_of(std::string_view tag) { return tag.substr(0, tag.find(' ')); }
+
+/// A batch may repeat a statement, and the request lists that only once.
+const WritingStatement* statement_of(std::span<const ServerMessage> outcomes, std::size_t index,
+                                     const std::vector<WritingStatement>& statements) {
+    const std::string_view verb = verb_of(outcomes[index].body);
+    std::vector<const WritingStatement*> same;
+    for (const WritingStatement& each : statements)
+        if (each.verb == verb) same.push_back(&each);
+    const auto is_same = [&](const ServerMessage& each) { return verb_of(each.body) == verb; };
+    if (same.size() == 1) return same.front();
+    if (std::ranges::count_if(outcomes, is_same) != std::ssize(same)) return nullptr;
+    return same.at(static_cast<std::size_t>(std::ranges::count_if(outcomes.first(index), is_same)));
+}
+
+CommittedWrite write_of(const WritingStatement& statement, std::int64_t rows,
+                        const model::Request& request) {
+    CommittedWrite write = {
+        .command = statement.verb, .key = statement.table, .columns = statement.columns};
+    if (statement.columns.empty()) {
+        write.kind = statement.verb == "DELETE" ? WriteKind::removes : WriteKind::adds;
+        write.count = rows;
+    } else if (!statement.adds) {
+        write.kind = WriteKind::overwrites;
+        write.numbers = small_numbers_in(request);
+    }
+    return write;
+}
+
+}  // namespace
+
+std::vector<CommittedWrite> writes_of(const model::redis::wire::ExecutedCommand& command) {
+    constexpr std::array additions = {"APPEND", "DECR",   "DECRBY",      "HINCRBY", "HINCRBYFLOAT",
+                                      "INCR",   "INCRBY", "INCRBYFLOAT", "LPUSH",   "LPUSHX",
+                                      "RPUSH",  "RPUSHX", "XADD",        "ZINCRBY"};
+    const std::span<const std::string> words = command.words;
+    if (words.size() < 2) return {};
+    const std::string& name = words.front();
+    if (std::ranges::count(additions, name) > 0) return {{.command = name, .key = words[1]}};
+    // With options, SET takes a lock or fills a cache.
+    if ((name == "SET" && words.size() == 3) || name == "HSET" || name == "HMSET")
+        return {{.kind = WriteKind::overwrites,
+                 .command = name,
+                 .key = words[1],
+                 .numbers = small_numbers_in(words.subspan(2))}};
+    std::vector<CommittedWrite> writes;
+    if (name == "LREM" || name == "XDEL")
+        writes.push_back({.kind = WriteKind::removes, .command = name, .key = words[1]});
+    if (name == "DEL" || name == "UNLINK")
+        for (const std::string& key : words.subspan(1))
+            writes.push_back({.kind = WriteKind::clears, .command = name, .key = key});
+    return writes;
+}
+
+std::vector<CommittedWrite> PostgresCommits::after(const model::Request& request,
+                                                   const model::Response& reply) {
+    std::vector<WritingStatement> statements;
+    bool has_savepoint_name = false;
+    // The first part of the shape is the name of the step.
+    for (const std::string& sql : std::span(request.shape).subspan(request.shape.empty() ? 0 : 1)) {
+        std::ranges::move(writing_statements(sql), std::back_inserter(statements));
+        has_savepoint_name |= boost::icontains(sql, "rollback to");
+    }
+    const std::vector<ServerMessage> outcomes = outcomes_in(reply.bytes);
+    std::vector<CommittedWrite> done;
+    for (std::size_t i = 0; i < outcomes.size(); ++i) {
+        const auto& [type, body] = outcomes[i];
+        if (type == 'E') {
+            has_failed_ = true;
+        } else if (type == 'Z') {
+            const bool has_failed = std::exchange(has_failed_, false);
+            if (body == "I") follow(has_failed ? "ROLLBACK" : "COMMIT", false, done);
+        } else if (const WritingStatement* const statement =
+                       statement_of(outcomes, i, statements)) {
+            const std::string rows(body.substr(body.rfind(' ') + 1));
+            if (rows != "0")
+                pending_.push_back(
+                    write_of(*statement, std::strtoll(rows.c_str(), nullptr, 10), request));
+        } else {
+            follow(body, has_savepoint_name, done);
+        }
+    }
+    return done;
+}
+
+void PostgresCommits::follow(std::string_view tag, bool has_savepoint_name,
+                             std::vector<CommittedWrite>& done) {
+    if (tag == "SAVEPOINT") savepoints_.push_back(pending_.size());
+    if (tag == "RELEASE" && !savepoints_.empty()) savepoints_.pop_back();
+    if (tag == "ROLLBACK" && has_savepoint_name && !savepoints_.empty())
+        return pending_.resize(savepoints_.back());
+    if (tag == "COMMIT") std::ranges::move(pending_, std::back_inserter(done));
+    if (tag != "COMMIT" && tag != "ROLLBACK") return;
+    pending_.clear();
+    savepoints_.clear();
+}
+
+}  // namespace redeliver::tester
