@@ -4,6 +4,8 @@
 #include <array>
 #include <cstdlib>
 #include <iterator>
+#include <map>
+#include <optional>
 #include <span>
 #include <utility>
 
@@ -42,6 +44,16 @@ std::string small_numbers_in(const model::Request& request) {
     return small_numbers_in(words);
 }
 
+/// `CREATE TEMPORARY TABLE IF NOT EXISTS lines (...)`
+std::optional<std::string> temporary_table_in(std::string_view sql) {
+    const std::vector<std::string> words = words_outside_texts(sql);
+    for (std::size_t i = 0; i + 2 < words.size(); ++i)
+        if (boost::istarts_with(words[i], "temp") && boost::iequals(words[i + 1], "table"))
+            return words[std::min(i + (boost::iequals(words[i + 2], "if") ? 5 : 2),
+                                  words.size() - 1)];
+    return {};
+}
+
 struct ServerMessage {
     char type = 0;
     std::string_view body;
@@ -65,21 +77,39 @@ std::vector<ServerMessage> outcomes_in(std::string_view bytes) {
 
 std::string_view verb_of(std::string_view tag) { return tag.substr(0, tag.find(' ')); }
 
-/// A batch may repeat a statement, and the request lists that only once.
-const WritingStatement* statement_of(std::span<const ServerMessage> outcomes, std::size_t index,
-                                     const std::vector<WritingStatement>& statements) {
-    const std::string_view verb = verb_of(outcomes[index].body);
-    std::vector<const WritingStatement*> same;
-    for (const WritingStatement& each : statements)
-        if (each.verb == verb) same.push_back(&each);
-    const auto is_same = [&](const ServerMessage& each) { return verb_of(each.body) == verb; };
-    if (same.size() == 1) return same.front();
-    if (std::ranges::count_if(outcomes, is_same) != std::ssize(same)) return nullptr;
-    return same.at(static_cast<std::size_t>(std::ranges::count_if(outcomes.first(index), is_same)));
-}
+/// Finds the statement of each command tag. A batch may repeat a statement, and the request lists
+/// that only once.
+class TagMatcher {
+public:
+    TagMatcher(const std::vector<WritingStatement>& statements,
+               const std::vector<ServerMessage>& outcomes) {
+        for (const WritingStatement& each : statements)
+            verbs_[each.verb].statements.push_back(each);
+        for (const ServerMessage& each : outcomes)
+            if (const auto verb = verbs_.find(verb_of(each.body)); verb != verbs_.end())
+                ++verb->second.tags;
+    }
 
-CommittedWrite write_of(const WritingStatement& statement, std::int64_t rows,
-                        const model::Request& request) {
+    /// Null if the tag is of no write, or if that is not clear.
+    const WritingStatement* next(std::string_view tag) {
+        const auto found = verbs_.find(verb_of(tag));
+        if (found == verbs_.end()) return nullptr;
+        Verb& verb = found->second;
+        if (verb.statements.size() == 1) return &verb.statements.front();
+        return verb.statements.size() == verb.tags ? &verb.statements.at(verb.next++) : nullptr;
+    }
+
+private:
+    struct Verb {
+        std::vector<WritingStatement> statements;
+        std::size_t tags = 0;
+        std::size_t next = 0;
+    };
+    std::map<std::string, Verb, std::less<>> verbs_;
+};
+
+/// `numbers` is a checksum, because a batch may have thousands.
+CommittedWrite write_of(const WritingStatement& statement, std::int64_t rows, std::size_t numbers) {
     CommittedWrite write = {
         .command = statement.verb, .key = statement.table, .columns = statement.columns};
     if (statement.columns.empty()) {
@@ -87,7 +117,7 @@ CommittedWrite write_of(const WritingStatement& statement, std::int64_t rows,
         write.count = rows;
     } else if (!statement.adds) {
         write.kind = WriteKind::overwrites;
-        write.numbers = small_numbers_in(request);
+        write.numbers = std::to_string(numbers);
     }
     return write;
 }
@@ -124,23 +154,25 @@ std::vector<CommittedWrite> PostgresCommits::after(const model::Request& request
     // The first part of the shape is the name of the step.
     for (const std::string& sql : std::span(request.shape).subspan(request.shape.empty() ? 0 : 1)) {
         std::ranges::move(writing_statements(sql), std::back_inserter(statements));
+        if (const auto table = temporary_table_in(sql)) temporary_tables_.insert(*table);
         has_savepoint_name |= boost::icontains(sql, "rollback to");
     }
     const std::vector<ServerMessage> outcomes = outcomes_in(reply.bytes);
+    TagMatcher matcher(statements, outcomes);
+    const std::size_t numbers =
+        statements.empty() ? 0 : std::hash<std::string>()(small_numbers_in(request));
     std::vector<CommittedWrite> done;
-    for (std::size_t i = 0; i < outcomes.size(); ++i) {
-        const auto& [type, body] = outcomes[i];
+    for (const auto& [type, body] : outcomes) {
         if (type == 'E') {
             has_failed_ = true;
         } else if (type == 'Z') {
             const bool has_failed = std::exchange(has_failed_, false);
             if (body == "I") follow(has_failed ? "ROLLBACK" : "COMMIT", false, done);
-        } else if (const WritingStatement* const statement =
-                       statement_of(outcomes, i, statements)) {
+        } else if (const WritingStatement* const statement = matcher.next(body)) {
             const std::string rows(body.substr(body.rfind(' ') + 1));
-            if (rows != "0")
+            if (rows != "0" && !temporary_tables_.contains(statement->table))
                 pending_.push_back(
-                    write_of(*statement, std::strtoll(rows.c_str(), nullptr, 10), request));
+                    write_of(*statement, std::strtoll(rows.c_str(), nullptr, 10), numbers));
         } else {
             follow(body, has_savepoint_name, done);
         }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -49,6 +50,7 @@ private:
     std::vector<CommittedWrite> pending_;
     /// How many writes were pending at each savepoint.
     std::vector<std::size_t> savepoints_;
+    std::set<std::string> temporary_tables_;
     bool has_failed_ = false;
 };
 

@@ -35,25 +35,38 @@ std::string committed_by(const std::string& sql, const std::string& tag) {
 }
 
 TEST(Additions, AStatementAddsIfItBuildsOnTheOldValue) {
-    EXPECT_EQ(committed_by("update b set at = now(), cents = cents + 5", "UPDATE 2"), "b adds 1 ;");
+    EXPECT_EQ(committed_by("update b set at = now(), cents = cents + 5", "UPDATE 2"), "b adds 1;");
     EXPECT_EQ(committed_by(R"(UPDATE "b" SET "cents" = ("b"."cents" - $1))", "UPDATE 1"),
-              "b adds 1 ;");
+              "b adds 1;");
     EXPECT_EQ(committed_by("update b set cents = 7, at = 1800000000 where id = id + 1", "UPDATE 1"),
-              "b overwrites 1 7 1 ;");
+              "b overwrites 1;");
     EXPECT_EQ(committed_by("update b set cents = cents + 5", "UPDATE 0"), "");
     EXPECT_EQ(committed_by("select * from b for update", "SELECT 1"), "");
 }
 
+TEST(Additions, OnlySmallNumbersTellTwoUpdatesApart) {
+    const auto numbers = [](const std::string& sql) {
+        const model::Response reply = {.bytes = std::string("C\0\0\0\15UPDATE 1\0Z\0\0\0\5I", 20)};
+        return PostgresCommits()
+            .after({.shape = {"name", sql}, .texts = {sql}}, reply)
+            .at(0)
+            .numbers;
+    };
+    const std::string first = numbers("update b set cents = 7, at = 1800000000, day = '2027 1'");
+    EXPECT_EQ(numbers("update b set cents = 7, at = 1800000001, day = '2027 2'"), first);
+    EXPECT_NE(numbers("update b set cents = 14, at = 1800000000, day = '2027 1'"), first);
+}
+
 TEST(Additions, AnUpsertIsJudgedByItsAssignments) {
     const std::string upsert = "insert into b values ('a') on conflict (id) do update set ";
-    EXPECT_EQ(committed_by(upsert + "n = b.n + excluded.n", "INSERT 0 1"), "b adds 1 ;");
+    EXPECT_EQ(committed_by(upsert + "n = b.n + excluded.n", "INSERT 0 1"), "b adds 1;");
     EXPECT_EQ(committed_by(upsert + "n = excluded.n + excluded.m", "INSERT 0 1"),
-              "b overwrites 1 ;");
-    EXPECT_EQ(committed_by("insert into b values (1), (2)", "INSERT 0 2"), "b adds 2 ;");
+              "b overwrites 1;");
+    EXPECT_EQ(committed_by("insert into b values (1), (2)", "INSERT 0 2"), "b adds 2;");
     EXPECT_EQ(committed_by("with new as (insert into p values (1) returning 1) "
                            "update b set n = n + 1 from new",
                            "UPDATE 1"),
-              "b adds 1 ;");
+              "b adds 1;");
 }
 
 TEST(Additions, OnlyWhatIsCommittedCounts) {
@@ -64,7 +77,7 @@ TEST(Additions, OnlyWhatIsCommittedCounts) {
                            {"SAVEPOINT", "INSERT 0 1", "ERROR", "E"}),
               "");
     EXPECT_EQ(committed_by(db, "ROLLBACK TO SAVEPOINT s", {"ROLLBACK", "T"}), "");
-    EXPECT_EQ(committed_by(db, "commit", {"COMMIT", "I"}), "a adds 1 ;");
+    EXPECT_EQ(committed_by(db, "commit", {"COMMIT", "I"}), "a adds 1;");
     EXPECT_EQ(
         committed_by(db, "insert into a values (1); select 1/0", {"INSERT 0 1", "ERROR", "I"}), "");
     EXPECT_EQ(committed_by(db, "begin; insert into a values (1); rollback",

@@ -147,7 +147,7 @@ class ReleasedFiles(WithOneMessage):
 
     def test_accept_file(self):
         file = "accept/no-unique-key.txt"
-        self.has_no_new_kinds(f"{file} has no line 'version 4'", f"--accept={file}", *worker("consume"))
+        self.has_no_new_kinds(f"{file} has no line 'version 11'", f"--accept={file}", *worker("consume"))
 
 
 if __name__ == "__main__":

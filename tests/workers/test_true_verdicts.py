@@ -96,7 +96,7 @@ class NoVerdictFromAName(WithOneWorker):
     def test_topic_named_failed_and_its_accept_file(self):
         accept = ("--accept", "new.txt")
         self.drops_poison(1, ["LOST", "reaches no dead-letter topic"], *accept, TOPIC="payment-failed")
-        self.assertIn("version 4\nLOST  poison message\n", (self.folder / "new.txt").read_text())
+        self.assertIn("version 11\nLOST  poison message\n", (self.folder / "new.txt").read_text())
         with (self.folder / "new.txt").open("a") as file:
             file.write("twice  paused  XAKC  # a typo\r")
         texts = ["passed: no new violation", "matched no violation: 'twice paused XAKC # a typo' "]
@@ -107,8 +107,9 @@ class NoVerdictFromAName(WithOneWorker):
 
     def test_ledger_named_like_attempts_or_failures(self):
         for name in ("attempts", "failed-payments"):
-            texts = [f"inconclusive: a message is repeated or missing in the list '{name}'"]
+            texts = ["inconclusive", f"a message is repeated or missing in the list '{name}', which only"]
             self.gives(2, texts, *QUICK, *on_redis("appends_to", name))
+        (self.folder / "redeliver-accept.txt").write_text("yes  Redis attempts may be written twice\n")
         self.gives(0, ["passed"], *QUICK, "--effects-in", "paid", *on_redis("appends_to", "attempts"))
 
 
