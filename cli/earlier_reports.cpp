@@ -24,7 +24,8 @@ std::vector<Path> entries_without_links(const Path& folder) {
 /// Whether `STEM.json` is a case of `redeliver test`. The simulator shares the output folder.
 bool has_worker_case(Path stem) {
     std::error_code ignored;
-    if (!std::filesystem::is_regular_file(stem += ".json", ignored)) return false;
+    stem += ".json";
+    if (!std::filesystem::is_regular_file(stem, ignored)) return false;
     constexpr std::size_t header_size = 64;
     std::string header(header_size, ' ');
     std::ifstream(stem).read(header.data(), header_size);

@@ -66,7 +66,8 @@ private:
     void learn(const Fields& recorded, const Fields& live) {
         for (const auto& [name, value] : recorded)
             if (live.contains(name) && name != "date" && name != "content-length")
-                learn(name + ": " + value, name + ": " + live.at(name));
+                learn(fmt::format("{}: {}", name, value),
+                      fmt::format("{}: {}", name, live.at(name)));
     }
 
     /// The 5 of `order_id: 5` is not that of `quantity: 5`. A long token is the same anywhere.
@@ -116,7 +117,7 @@ HttpCall adapted_call(const FlowRequest& other, const FlowRequest& own, const Fl
     if (!request.fields.contains("content-encoding")) request.body = renewed(request.body);
     const std::map<std::string, std::string>& own_fields = live.calls.back().request.fields;
     for (auto& [name, value] : request.fields) {
-        const std::string line = renewed(name + ": " + value);
+        const std::string line = renewed(fmt::format("{}: {}", name, value));
         const std::string old = std::exchange(value, line.substr(line.find(": ") + 2));
         if (other.flow != own.flow && value == old && is_credential(name) &&
             own_fields.contains(name))

@@ -172,7 +172,7 @@ void read_accept_files(Options& options, const ReadFile& read_file) {
     } else if (options.setup.is_application()) {
         options.known.read_all(text, file);
         // The version of this file did not count before the sixth generation.
-        if (known.size() > 0)
+        if (!known.empty())
             keep_generation_of(file, std::max(known.fault_generation(), 5), options);
     } else {
         // Its violations are those of an application in the same folder.

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <cstdlib>
+#include <filesystem>
 
 #include "tests/cli/program.h"
 #include "tests/source_root.h"
@@ -37,7 +38,7 @@ TEST_P(Churn, ARightWorkerPassesEveryDefaultFault) {
 }
 
 TEST_P(Churn, ARightApplicationPassesEveryDefaultFault) {
-    if (std::system("command -v redis-server >/dev/null") != 0)
+    if (!std::filesystem::exists("/usr/bin/redis-server"))
         GTEST_SKIP() << "there is no redis-server";
     const std::string command = "python3 -B " + worker + " " + seed;
     expect_pass(

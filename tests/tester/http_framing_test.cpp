@@ -119,6 +119,7 @@ RC_GTEST_PROP(HttpFraming, NeverChangesTheRequestsOrTheirReplies, ()) {
               (std::vector<std::string>{"POST /orders " + body, "HEAD /orders ",
                                         "PUT /orders/{id} " + body, "POST /pay " + body}));
     std::vector<std::string> answers;
+    answers.reserve(talk.replies.size());
     for (const auto& reply : talk.replies)
         answers.push_back(fmt::format("{} {}", reply->status, plain_body(*reply)));
     RC_ASSERT(answers == (std::vector<std::string>{"201 " + body, "200 ", "204 ", "201 " + body}));

@@ -1,7 +1,7 @@
 """A right consumer that opens and closes other connections at random, around each request and by a timer.
 
-    churning_worker.py SEED work       consumes the stream `orders`, and charges each order once
-    churning_worker.py SEED send KEY   adds an order
+churning_worker.py SEED work       consumes the stream `orders`, and charges each order once
+churning_worker.py SEED send KEY   adds an order
 """
 
 import os
@@ -79,7 +79,9 @@ def work(name):
     entries = call("XAUTOCLAIM", "orders", "g", name, 30_000, "0")[1]
     streams = entries or call("XREADGROUP", "GROUP", "g", name, "BLOCK", 20_000, "STREAMS", "orders", ">")
     for entry, fields in entries or (streams[0][1] if streams else []):
-        charge = urllib.request.Request(STUB.geturl() + "/charges", fields[1].encode(), {"Idempotency-Key": fields[1]})
+        charge = urllib.request.Request(
+            STUB.geturl() + "/charges", fields[1].encode(), {"Idempotency-Key": fields[1]}
+        )
         churn(around_requests)
         urllib.request.urlopen(charge, timeout=20).close()
         call("XACK", "orders", "g", entry)

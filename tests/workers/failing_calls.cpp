@@ -59,12 +59,17 @@ Calls calls;
 
 }  // namespace
 
-extern "C" int ppoll(pollfd* fds, nfds_t nfds, const timespec* timeout, const sigset_t* ss) {
+int failing_ppoll(const pollfd* sockets, nfds_t count, const timespec* timeout,
+                  const sigset_t* mask) asm("ppoll");
+int failing_mkostemp(const char* pattern, int flags) asm("mkostemp");
+
+int failing_ppoll(const pollfd* sockets, nfds_t count, const timespec* timeout,
+                  const sigset_t* mask) {
     calls.count("ppoll");
-    return next<decltype(ppoll)>("ppoll")(fds, nfds, timeout, ss);
+    return next<decltype(failing_ppoll)>("ppoll")(sockets, count, timeout, mask);
 }
 
-extern "C" int mkostemp(char* pattern, int flags) {
+int failing_mkostemp(const char* pattern, int flags) {
     calls.count("mkostemp");
-    return next<decltype(mkostemp)>("mkostemp")(pattern, flags);
+    return next<decltype(failing_mkostemp)>("mkostemp")(pattern, flags);
 }

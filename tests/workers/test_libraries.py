@@ -80,6 +80,10 @@ class JobStorage(WithExample):
                 self.install(library.lower(), "npm ci")
                 self.check(library, "node worker.mjs", "node publish.mjs {key}")
 
+    def test_asynq(self):
+        self.install("asynq", "./build.sh")
+        self.check("asynq", "./worker", "./worker publish {key}")
+
     def test_sidekiq(self):
         self.install("sidekiq")
         self.check("Sidekiq", "sidekiq --require ./worker.rb --concurrency 1", "ruby publish.rb {key}")
@@ -180,6 +184,11 @@ class Libraries(WithExample):
     def test_pg_boss(self):
         self.install("pg-boss", "npm ci")
         self.check_both_forms()
+
+    def test_pg_boss_with_a_backlog(self):
+        """Its pool closes a connection while redeliver reads it."""
+        self.install("pg-boss", "npm ci")
+        self.check("right", set(), "--only", "backlog", "--horizon", "30m")
 
     def test_procrastinate(self):
         self.install_python("procrastinate")

@@ -101,7 +101,13 @@ class Essentials(WithPlantedBug):
         self.gives(1, [], *WRONG_WORKER)
         out = self.folder / "out"
         self.assertFalse((out / "incomplete").exists())
-        others = ["notes.txt", "lost-o-1/notes.txt", "mine/report.html", "mine.json", "shard-1-of-2/junit.xml"]
+        others = [
+            "notes.txt",
+            "lost-o-1/notes.txt",
+            "mine/report.html",
+            "mine.json",
+            "shard-1-of-2/junit.xml",
+        ]
         for name in others:
             (out / name).parent.mkdir(exist_ok=True)
             (out / name).write_text("{}")
