@@ -23,9 +23,8 @@ std::string committed_by(PostgresCommits& connection, const std::string& sql,
     std::string text;
     for (const CommittedWrite& write :
          connection.after({.shape = {"name", sql}, .texts = {sql}}, reply))
-        text +=
-            fmt::format("{} {} {} {};", write.key, words.at(static_cast<std::size_t>(write.kind)),
-                        write.count, write.numbers);
+        text += fmt::format("{} {} {};", write.key, words.at(static_cast<std::size_t>(write.kind)),
+                            write.count);
     return text;
 }
 
