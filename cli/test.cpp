@@ -67,16 +67,22 @@ private:
             if (options_.shard) mark_as_shard(options_, words_);
             keep_reports({}, {});
         }
-        if (result_.is_interrupted) return Interruption::exit_code();
+        if (result_.is_interrupted) {
+            if (!result_.campaign) print_inconclusive();
+            return Interruption::exit_code();
+        }
         if (result_.has_internal_error) {
             display_.complain(fmt::format("redeliver: {}; this is a bug in redeliver\n",
                                           scenarios::printable(words_.stopped)));
             return code == ExitCode::not_as_expected ? code : ExitCode::harness;
         }
         if (result_.failure) return code == ExitCode::not_as_expected ? code : ExitCode::usage;
-        if (!result_.campaign)
-            display_.print("result", shard_prefix(words_) + "inconclusive: " + words_.stopped);
+        if (!result_.campaign) print_inconclusive();
         return code;
+    }
+
+    void print_inconclusive() {
+        display_.print("result", shard_prefix(words_) + "inconclusive: " + words_.stopped);
     }
 
     ExitCode write_replay(const tester::Result::Replay& replay) {

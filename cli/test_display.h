@@ -50,6 +50,7 @@ public:
 
     void on_operation(const tester::FlowOperation& operation) override {
         operation_ = operation.label + ": ";
+        progress_.set_stage(scenarios::printable(operation_) + "trials without faults");
     }
 
     void on_first_trial(const tester::Record& first, const tester::Result& so_far) override {
@@ -63,19 +64,21 @@ public:
         print(reports::baseline_line(first, so_far.summary, options_.is_verbose, streams_.look));
     }
 
-    void on_planned(const tester::CampaignResult& campaign,
-                    std::optional<std::chrono::seconds> estimate) override {
-        if (estimate && !options_.is_json && (operation_.empty() || options_.is_verbose))
-            print(reports::plan_line(campaign, *estimate, streams_.look));
-        on_trial(0, campaign.planned);
+    void on_planned(const tester::CampaignResult& campaign) override {
         if (!options_.is_json && options_.is_verbose)
             print(reports::inferred_line(campaign.baseline, streams_.look));
     }
 
-    void on_trial(std::size_t done, std::size_t of) override {
-        progress_.set_stage(
-            fmt::format("{}{} of {} trials{}", scenarios::printable(operation_), done, of,
-                        done == of && has_first_ ? ", confirming the findings" : ""));
+    void on_estimate(const tester::Estimate& estimate) override {
+        if (!options_.is_json) print(reports::plan_line(estimate, streams_.look));
+    }
+
+    void on_trial(std::size_t done, std::size_t of, tester::Seconds left) override {
+        std::string stage =
+            fmt::format("{}{} of {} trials", scenarios::printable(operation_), done, of);
+        if (done == of && has_first_) stage += ", confirming the findings";
+        progress_.set_stage(std::move(stage));
+        progress_.set_time_left(left);
     }
 
     /// The user has something to look at while the remaining trials run.

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "scenarios/json/printable.h"
+#include "tester/history/record.h"
 
 namespace redeliver::cli {
 
@@ -18,7 +19,11 @@ void TestProgress::show(std::string_view waiting_for) {
     if (now - shown_ < (streams_.err_is_terminal ? 200ms : 10'000ms)) return;
     shown_ = now;
     std::string text = fmt::format("progress   {:.0f} s, {}", seconds(), stage_);
-    if (!waiting_for_.empty() && now - waiting_since_ > 1s)
+    if (time_left_ >= 1s)
+        text += fmt::format(", about {} left",
+                            tester::time_text(std::chrono::ceil<std::chrono::seconds>(time_left_)));
+    // On a terminal, short waits would only flicker.
+    if (!waiting_for_.empty() && (!streams_.err_is_terminal || now - waiting_since_ > 1s))
         text += ", waiting for " + scenarios::printable(waiting_for_);
     is_on_screen_ = streams_.err_is_terminal;
     // A line that wraps cannot be erased.

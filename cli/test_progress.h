@@ -17,6 +17,8 @@ public:
 
     /// `12 of 35 trials`
     void set_stage(std::string stage) { stage_ = std::move(stage); }
+    /// Zero if it is not known.
+    void set_time_left(std::chrono::duration<double> left) { time_left_ = left; }
     /// Cheap enough to call all the time.
     void show(std::string_view waiting_for);
     /// Call before printing anything else.
@@ -31,6 +33,7 @@ private:
     Clock::time_point began_ = Clock::now();
     Clock::time_point shown_ = began_;
     std::string stage_ = "trials without faults";
+    std::chrono::duration<double> time_left_{};
     std::string waiting_for_;
     Clock::time_point waiting_since_ = began_;
     bool is_on_screen_ = false;

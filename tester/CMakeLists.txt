@@ -5,8 +5,10 @@ add_folder_library(tester
         campaign/baseline.cpp
         campaign/campaign.cpp
         campaign/campaign_result.cpp
+        campaign/campaign_run.cpp
         campaign/confirmed_findings.cpp
         campaign/coverage.cpp
+        campaign/data_shapes.cpp
         campaign/effect_plan.cpp
         campaign/effects_command.cpp
         campaign/ending_baselines.cpp
@@ -18,6 +20,7 @@ add_folder_library(tester
         campaign/ending_prepare.cpp
         campaign/ending_recovery.cpp
         campaign/ending_schedule.cpp
+        campaign/ending_shared_wait.cpp
         campaign/ending_survey.cpp
         campaign/evaluator.cpp
         campaign/evidence_gaps.cpp
@@ -29,12 +32,15 @@ add_folder_library(tester
         campaign/message_evaluator.cpp
         campaign/open_questions.cpp
         campaign/operation_merge.cpp
+        campaign/operation_runs.cpp
         campaign/parallel_runner.cpp
         campaign/plans.cpp
         campaign/process_runner.cpp
         campaign/review.cpp
         campaign/run.cpp
+        campaign/run_attempt.cpp
         campaign/run_context.cpp
+        campaign/run_pace.cpp
         campaign/runner_observations.cpp
         campaign/runner_starts.cpp
         campaign/set_up_command.cpp
@@ -251,6 +257,7 @@ add_folder_library(tester
         trial/publish_command.cpp
         trial/publish_pattern.cpp
         trial/publisher.cpp
+        trial/query_results.cpp
         trial/recovery_breaks.cpp
         trial/requests.cpp
         trial/rollout.cpp

@@ -346,13 +346,14 @@ std::string baseline_line(const Record& first, const tester::Summary& words, boo
         look);
 }
 
-std::string plan_line(const CampaignResult& result, std::chrono::seconds estimate,
-                      const Look& look) {
+std::string plan_line(const tester::Estimate& estimate, const Look& look) {
     return labelled(
         "plan",
-        fmt::format("{}{}, about {} if they find nothing", counted(result.planned, "trial"),
-                    result.not_sampled > 0 ? " around the effects" : "",
-                    tester::time_text(estimate)),
+        fmt::format("{}{}{}, about {} if they find nothing{}{}", estimate.is_rough ? "about " : "",
+                    counted(estimate.trials, "trial"),
+                    estimate.is_sample ? " around the effects" : "",
+                    tester::time_text(std::chrono::ceil<std::chrono::seconds>(estimate.time)),
+                    estimate.advice.empty() ? "" : "; ", estimate.advice),
         look);
 }
 

@@ -83,8 +83,7 @@ std::string timeline(const tester::Record& record, const Look& look);
 /// The rows that differ from the baseline, and what could explain them. It may be empty.
 std::string rows_and_questions(const ToldFinding& told, const Look& look);
 
-/// How many trials an application gets, and how long they will take.
-std::string plan_line(const tester::CampaignResult& result, std::chrono::seconds estimate,
-                      const Look& look);
+/// How many trials a run gets, and how long they will take.
+std::string plan_line(const tester::Estimate& estimate, const Look& look);
 
 }  // namespace redeliver::reports

@@ -1,4 +1,4 @@
-#include "tester/campaign/campaign.h"
+#include "tester/campaign/campaign_phases.h"
 
 #include <algorithm>
 #include <map>
@@ -9,12 +9,7 @@
 #include <fmt/format.h>
 
 #include "sim/choices.h"
-#include "tester/campaign/effect_plan.h"
-#include "tester/campaign/findings.h"
 #include "tester/campaign/keyless_retries.h"
-#include "tester/campaign/plans.h"
-#include "tester/campaign/trial_groups.h"
-#include "tester/campaign/trial_order.h"
 #include "tester/messages/request_history.h"
 
 namespace redeliver::tester {
@@ -40,91 +35,23 @@ bool only_lacks(const Record& record, const Step& step, const Baseline& baseline
            !record.traits.contains(step) && std::ranges::all_of(record.steps, is_known);
 }
 
-class Campaign {
-public:
-    Campaign(const RunTrial& run, CampaignPlan plan, CampaignResult& result)
-        : run_(run), plan_(std::move(plan)), result_(result), findings_(run, plan_) {}
+}  // namespace
 
-    void try_everything(const std::function<void(Record& first)>& inspect);
-
-private:
-    /// Each group of trials has its own finding for a promise.
-    enum class Group : std::uint8_t { no_fault, singles, starts, combined };
-    struct Slot {
-        /// Its place in the result's findings.
-        std::size_t index = 0;
-        std::uint32_t confirmations_tried = 0;
-    };
-
-    /// Returns whether a confirmed violation ends the campaign.
-    bool check_without_faults(const TrialPlan& trial, const Record& record);
-    /// `kept` is a trial without faults, in processes that have run before.
-    void try_singles(const std::vector<PlannedFault>& faults, const Record& kept);
-    void cover_same_kills(const Record& record);
-    void cover_failure(const Record& record);
-    void confirm_early(Group group, const TrialPlan& trial, const Record& record,
-                       const std::set<Promise>& broken);
-    void queue_repeats(const std::vector<Cause>& causes);
-    void try_retries(const std::vector<PlannedFault>& retries, std::size_t planned);
-    void try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried,
-                  std::size_t planned);
-    void try_each(const std::vector<TrialPlan>& trials, std::vector<Tried>& tried,
-                  std::size_t planned);
-    void drop_irregular_faults();
-    void try_pairs();
-    void try_random();
-    void confirm_all();
-    /// Gives each cause of the single faults a finding. The one at `index` stands for all so far.
-    void split_by_cause(std::size_t index, const std::vector<Cause>& causes);
-    /// Runs a trial and records its outcome. Returns whether there are enough findings.
-    bool try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::size_t planned);
-    void add_finding(Group group, const TrialPlan& trial, const Breach& breach,
-                     const Record& record);
-    void add_example(const TrialPlan& trial, const Breach& breach, const Record& record);
-    void note_delays(const TrialPlan& trial, const Record& record);
-    bool has_enough() const;
-    bool has_time();
-    /// The causes in an application are told apart even if the run ends early.
-    void unless_stopped(const std::function<void()>& work);
-
-    Tried outcome_of(const TrialPlan& trial, const Record& record) const;
-    void add_causes(const Record& record, Tried& tried) const;
-    /// Removes the faults that could show nothing new.
-    void narrow(Sequel& sequel) const;
-
-    const RunTrial& run_;
-    CampaignPlan plan_;
-    CampaignResult& result_;
-    Findings findings_;
-    /// Faults that break a promise alone, with the names of their steps.
-    std::set<std::pair<Fault, std::string>> guilty_;
-    /// Only for an application.
-    std::optional<EffectPlan> effects_;
-    /// Faults that run only if the trial of a later kill, or of their retry, does not cover them.
-    std::vector<PlannedFault> deferred_;
-    std::set<PlannedFault> at_irregular_steps_;
-    std::vector<Sequel> sequels_;
-    std::map<std::tuple<Group, Theme, Promise>, Slot> slots_;
-    bool is_out_of_time_ = false;
-    /// An exception is on its way out, so no trial can run any more.
-    std::exception_ptr stop_;
-};
-
-void Campaign::try_everything(const std::function<void(Record& first)>& inspect) {
+bool Campaign::make_plan(const std::function<void(Record& first)>& inspect) {
     result_.calm = run_({.processes = Processes::fresh});
     inspect(result_.calm);
-    if (check_without_faults({}, result_.calm)) return;
+    if (check_without_faults({}, result_.calm)) return false;
     std::vector<std::pair<TrialPlan, Record>> others;
     const auto run_and_keep = [&](const TrialPlan& trial) {
         return others.emplace_back(trial, run_(trial)).second;
     };
     result_.baseline = find_injection_points(run_and_keep, result_.calm);
     for (const auto& [trial, record] : others)
-        if (trial.idle_for.count() == 0 && check_without_faults(trial, record)) return;
+        if (trial.idle_for.count() == 0 && check_without_faults(trial, record)) return false;
     if (plan_.is_hasty()) {
         const TrialPlan hasty = {.clock = Clock::runs};
         check_without_faults(hasty, run_(hasty));
-        if (has_enough()) return;
+        if (has_enough()) return false;
     }
     if (plan_.may_retry_without_key && changes_existing_rows(result_.calm))
         plan_.faults.push_back(Fault::request_retried);
@@ -141,31 +68,82 @@ void Campaign::try_everything(const std::function<void(Record& first)>& inspect)
         singles = effects_->sample(singles, plan_.faults_at_all_steps);
         result_.not_sampled = all - singles.size();
     }
-    auto starts = plan_starts(result_.calm, plan_.faults);
-    singles = plan_.shard.select(singles, result_.whole_plan);
-    if (plan_.has_starts) starts = plan_.shard.select(starts, result_.whole_plan);
-    result_.planned = singles.size();
+    starts_ = plan_starts(result_.calm, plan_.faults);
+    singles_ = plan_.shard.select(singles, result_.whole_plan);
+    if (plan_.has_starts) starts_ = plan_.shard.select(starts_, result_.whole_plan);
+    // Trials with several faults build on the record of each single one.
+    const bool merges = !plan_.is_exhaustive && !plan_.has_pairs && plan_.random == 0;
+    order_ = order_singles(singles_, {.points = result_.baseline.points,
+                                      .kept = others.front().second,
+                                      .effects = effects_,
+                                      .merges_kills = merges,
+                                      .merges_retries = merges && plan_.is_sample});
+    deferred_ = order_.deferred;
+    result_.planned = singles_.size();
     result_.is_planned = true;
-    plan_.on_planned();
+    return true;
+}
+
+void Campaign::search(const std::function<void(Record& first)>& inspect) {
+    has_ended_ = !make_plan(inspect);
+    if (has_ended_) return;
+    plan_.on_planned(singles_, order_);
     unless_stopped([&] {
-        try_singles(singles, others.front().second);
+        try_each(order_.search, result_.tried, singles_.size());
+        if (effects_ && !plan_.confirms_at_once && !has_enough()) confirm_causes();
+    });
+    if (stop_) conclude();
+}
+
+void Campaign::confirm_causes() {
+    const std::vector<Cause> causes = causes_of(result_.tried, plan_.known);
+    queue_repeats(causes);
+    for (const Cause& cause : causes)
+        if (const std::optional<TrialPlan> plan =
+                findings_.next_repeat(cause.trials, cause.promise)) {
+            Finding finding = {.breach = {cause.promise}, .plan = *plan, .record = {}};
+            finding.plan.confirms = false;
+            findings_.repeat(finding, 1);
+        }
+    plan_.on_queued({});
+}
+
+void Campaign::prove() {
+    if (has_ended_) return;
+    unless_stopped([&] {
+        try_singles();
         drop_irregular_faults();
         if (!has_enough() && plan_.has_starts) {
-            result_.starts.planned = starts.size();
-            try_each(starts, result_.starts.tried, starts.size());
+            result_.starts.planned = starts_.size();
+            try_each(starts_, result_.starts.tried, starts_.size());
         }
         if (!has_enough() && plan_.has_pairs) try_pairs();
         if (!has_enough() && plan_.random > 0) try_random();
     });
-    confirm_all();
-    if (stop_) std::rethrow_exception(stop_);
+    conclude();
     result_.is_finished = !is_out_of_time_;
 }
 
+void Campaign::give_up() {
+    is_stopped_ = true;
+    if (!has_ended_ && result_.is_planned) conclude();
+}
+
+void Campaign::conclude() {
+    has_ended_ = true;
+    std::map<PlannedFault, std::size_t> positions;
+    for (const PlannedFault& fault : singles_) positions.emplace(fault, positions.size());
+    std::ranges::sort(result_.tried, {},
+                      [&](const Tried& each) { return positions.at(each.fault); });
+    confirm_all();
+    if (stop_) std::rethrow_exception(stop_);
+}
+
 void Campaign::unless_stopped(const std::function<void()>& work) try {
-    if (!stop_) work();
+    if (!is_stopped_) work();
 } catch (const std::exception&) {
     if (!effects_) throw;
+    is_stopped_ = true;
     stop_ = std::current_exception();
 }
 
@@ -194,25 +172,12 @@ bool Campaign::check_without_faults(const TrialPlan& trial, const Record& record
     return ends;
 }
 
-void Campaign::try_singles(const std::vector<PlannedFault>& faults, const Record& kept) {
-    // Trials with several faults build on the record of each single one.
-    const bool merges = !plan_.is_exhaustive && !plan_.has_pairs && plan_.random == 0;
-    auto [first, deferred, retries, last] =
-        order_singles(faults, {.points = result_.baseline.points,
-                               .kept = kept,
-                               .effects = effects_,
-                               .merges_kills = merges,
-                               .merges_retries = merges && plan_.is_sample});
-    deferred_ = std::move(deferred);
-    try_each(first, result_.tried, faults.size());
+void Campaign::try_singles() {
+    if (!has_enough()) try_each(order_.first, result_.tried, singles_.size());
     const std::vector<PlannedFault> uncovered = std::exchange(deferred_, {});
-    if (!has_enough()) try_each(uncovered, result_.tried, faults.size());
-    try_retries(retries, faults.size());
-    if (!has_enough()) try_each(last, result_.tried, faults.size());
-    std::map<PlannedFault, std::size_t> positions;
-    for (const PlannedFault& fault : faults) positions.emplace(fault, positions.size());
-    std::ranges::sort(result_.tried, {},
-                      [&](const Tried& each) { return positions.at(each.fault); });
+    if (!has_enough()) try_each(uncovered, result_.tried, singles_.size());
+    try_retries(order_.retries, singles_.size());
+    if (!has_enough()) try_each(order_.last, result_.tried, singles_.size());
 }
 
 /// The baselines may all have had a step by chance, such as one of a scheduled job. A fault there
@@ -590,11 +555,11 @@ void Campaign::narrow(Sequel& sequel) const {
     sequel.left_out += before - sequel.next.size();
 }
 
-}  // namespace
-
 void try_every_fault(const RunTrial& run, const CampaignPlan& plan,
                      const std::function<void(Record& first)>& inspect, CampaignResult& result) {
-    Campaign(run, plan, result).try_everything(inspect);
+    Campaign campaign(run, plan, result);
+    campaign.search(inspect);
+    campaign.prove();
 }
 
 }  // namespace redeliver::tester

@@ -114,6 +114,8 @@ struct Finding {
     bool is_race() const { return hits > 0 && hits < tries; }
 };
 
+struct TrialOrder;
+
 struct CampaignPlan {
     std::vector<Fault> faults = {};
     /// What may break without being a finding.
@@ -152,8 +154,9 @@ struct CampaignPlan {
     std::function<bool()> has_time = [] { return true; };
     /// A review has only the trials that were stored. The campaign goes on without the others.
     std::function<bool(const TrialPlan& trial)> can_run = [](const TrialPlan&) { return true; };
-    /// Called once the injection points are known.
-    std::function<void()> on_planned = [] {};
+    /// Called once the single faults are known.
+    std::function<void(const std::vector<PlannedFault>& singles, const TrialOrder& order)>
+        on_planned = [](const auto&, const auto&) {};
     /// Called with trials that will be run in this order, so that they can be run ahead.
     std::function<void(const std::vector<TrialPlan>& trials)> on_queued = [](const auto&) {};
     /// Whether a long outage takes a real minute. It is then injected only while workers are idle.

@@ -373,36 +373,43 @@ EffectPlan::Faults EffectPlan::sample(const Faults& all, const std::vector<Fault
     return ordered;
 }
 
-EffectPlan::Faults EffectPlan::most_telling(const Faults& faults) const {
+EffectPlan::Faults EffectPlan::search(const Faults& faults) const {
+    // The first kill in a service keeps its own horizon, and the others come after the shared wait.
+    Faults best;
+    Faults errors;
     Faults overlaps;
-    Faults others;
+    Faults kills;
     const auto take = [&](Faults& list, const Step& step, Fault kind,
                           std::optional<Fault> cause = {}) {
-        const std::size_t before = list.size();
-        for (const PlannedFault& each : faults)
-            if (each.at == step && each.fault == kind && each.cause == cause) list.push_back(each);
-        return list.size() > before;
+        const auto found = std::ranges::find_if(faults, [&](const PlannedFault& each) {
+            return each.at == step && each.fault == kind && each.cause == cause;
+        });
+        if (found != faults.end() && std::ranges::count(best, *found) == 0) list.push_back(*found);
+        return found != faults.end();
     };
     for (const Course& course : courses_) {
         Course effects = course;
         std::erase_if(effects,
                       [](const Point& each) { return !each.is_effect || each.is_warm_up; });
+        for (const Point& point : best_first(course))
+            if (!overlaps.empty() || take(overlaps, point.step, Fault::requests_overlap)) break;
         if (effects.empty()) continue;
         // Before its last effect, all others are done and the job is not settled.
-        if (effects.size() > 1) take(others, effects.back().step, Fault::killed_before);
+        if (effects.size() > 1) take(best, effects.back().step, Fault::killed_before);
         const Step main = best_first(effects).front().step;
-        take(others, main, Fault::answer_lost);
+        take(errors, main, Fault::answer_lost);
         if (!course.front().traits.is_job)
-            take(others, main, Fault::request_retried, Fault::answer_lost);
-        for (const Point& point : best_first(course))
-            if (take(overlaps, point.step, Fault::requests_overlap)) break;
+            take(errors, main, Fault::request_retried, Fault::answer_lost);
+        for (const Point& point : effects) {
+            if (!take(errors, point.step, Fault::request_lost) && point.step != main)
+                take(errors, point.step, Fault::answer_lost);
+            take(kills, point.step, Fault::killed_before);
+            take(kills, point.step, Fault::killed_after);
+        }
     }
-    // The first service's overlaps lead, because their baselines need processes that nothing has
-    // harmed.
-    const auto rest = std::ranges::find_if(
-        overlaps, [&](const PlannedFault& each) { return each.at != overlaps.front().at; });
-    overlaps.insert(rest, others.begin(), others.end());
-    return overlaps;
+    for (const Faults* const more : {&errors, &overlaps, &kills})
+        best.insert(best.end(), more->begin(), more->end());
+    return best;
 }
 
 bool EffectPlan::precedes_all_effects(const PlannedFault& fault) const {

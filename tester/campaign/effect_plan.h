@@ -25,9 +25,9 @@ public:
 
     /// A part of `all`, in the same order. It keeps every fault of the `complete` kinds.
     Faults sample(const Faults& all, const std::vector<Fault>& complete) const;
-    /// The few faults that find the most: a kill, a lost reply, an overlap and a retry in each
-    /// service.
-    Faults most_telling(const Faults& faults) const;
+    /// The cheap faults that find the most, in the order in which to try them: an error and a kill
+    /// at each effect, one retry and one overlap.
+    Faults search(const Faults& faults) const;
     /// Whether nothing lasting has happened when this fault makes the request fail.
     bool precedes_all_effects(const PlannedFault& fault) const;
 

@@ -1,6 +1,7 @@
 // The trials without faults, which show what is right.
 
 #include <algorithm>
+#include <thread>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -110,6 +111,10 @@ Record EndingEvaluator::run_baseline(const TrialPlan& plan) {
             telling_log(record));
     for (const std::string& path : data_.changed_files()) seen().changed_files.insert(path);
     if (!record.steps.empty()) seen().steps = record.steps;
+    for (const auto& [service, counts] : count_timers()) {
+        auto& usual = facts_.goal_timers[service];
+        usual = {std::max(usual[0], counts[0]), std::max(usual[1], counts[1])};
+    }
     facts_.scalable = record.application.value().scalable;
     seen().replicable = context_.may_add_replicas ? facts_.scalable : std::set<std::string>();
     for (const Service& service : context_.topology.services)
@@ -194,21 +199,46 @@ Record EndingEvaluator::run_second_baseline(const Record& first) {
     return run_fresh_baseline();
 }
 
+void EndingEvaluator::hurry_after(const Record& first, const Record& second,
+                                  const std::function<void()>& run) try {
+    if (!setup_.compares_data()) return run();
+    const Reference known = reference_of(first, second);
+    const std::multiset<std::string> steps = executed_steps(second);
+    // Steps differ if a new process fills a cache, and data differs if it has random values.
+    has_caught_up_ = [&](const Record& so_far) {
+        if (!setup_.is_scheduled && std::ranges::includes(executed_steps(so_far), steps))
+            return true;
+        TrialWrites writes = recorder_.so_far(so_far);
+        if (setup_.is_scheduled) number_runs(writes);
+        const Comparison result = compare(known, writes, {});
+        return result.differences.empty() && result.unfinished_jobs.empty();
+    };
+    run();
+    has_caught_up_ = {};
+} catch (const std::exception&) {
+    has_caught_up_ = {};
+    throw;
+}
+
 Record EndingEvaluator::learn_by_data(Record first) {
-    Record second = run_second_baseline(first);
+    Record second;
+    hurry_after(first, first, [&] { second = run_second_baseline(first); });
     if (host_.must_repeat()) return {};
     // A row that only one baseline has is not compared, which must not be the doing of the hooks.
     if (!first.stacks.empty() && !reference_of(first, second).optional().empty())
         first = run_fresh_baseline({.is_slow = true}, idle_watch_length());
     if (host_.must_repeat()) return {};
-    const std::optional<Record> kept = run_kept_baseline(first, second);
-    Record third = kept ? *kept : run_fresh_baseline();
+    std::optional<Record> kept;
+    Record third;
+    hurry_after(first, second, [&] {
+        kept = run_kept_baseline(first, second);
+        third = kept ? *kept : run_fresh_baseline();
+    });
     if (host_.must_repeat()) return {};
     std::uint32_t index = 0;
-    for (const Record* const record : {&first, &second, &third}) {
+    for (const Record* const record : {&first, &second, &third})
         add({{Purpose::baseline, 0, index++, {.is_slow = record == &first}}, *record});
-        learn_goal(*record);
-    }
+    learn_goal({&first, &second, &third});
     if (const std::string why = why_nothing_is_compared(*reference(), seen(), setup_); !why.empty())
         throw NotTestable(why, telling_log(second));
     describe_baseline(second);
@@ -217,7 +247,7 @@ Record EndingEvaluator::learn_by_data(Record first) {
         spare_baselines_.emplace(Processes::kept, third);
     else if (!kept)
         try_kept_processes();
-    if (!seen().needs_fresh_processes) check_rest();
+    if (!seen().needs_fresh_processes) check_rest(first, third);
     if (kept) spare_baselines_.emplace(Processes::kept, third);
     return second;
 }
@@ -253,16 +283,17 @@ void EndingEvaluator::try_kept_processes() {
         if (!shared_->verdicts.references().widens(add({{Purpose::sample}, first}))) return;
     }
     seen().needs_fresh_processes = false;
-    learn_goal(first);
+    learn_goal({&first});
 }
 
 /// A probe ends with its work, so the next trial's request comes right after it.
-void EndingEvaluator::check_rest() {
+void EndingEvaluator::check_rest(const Record& fresh, const Record& kept) {
     const TrialPlan probe = {.is_probe = true};
     facts_.needs_rest = false;
-    if (haste_for(probe) == Haste::none) return;
+    if (!may_hurry(probe) || setup_.is_scheduled) return;
     const Record first = run({.plan = probe}).record;
-    const Record next = run({}).record;
+    Record next;
+    hurry_after(fresh, kept, [&] { next = run({}).record; });
     facts_.needs_rest = !is_usual(next) ||
                         next.steps.size() < std::max(first.steps.size(), facts_.goal_steps.size());
     if (facts_.needs_rest)
@@ -318,28 +349,49 @@ void EndingEvaluator::before_trial(const TrialPlan& plan) {
         host_.prepare({Processes::fresh});
 }
 
-/// The keys in the baselines of one reference must come from one job's sequences. So they are added
-/// together, and only if no other job has been faster.
-void EndingEvaluator::run_serial_baselines(const Calls& calls) {
-    const auto is_known = [&] {
-        const References& known = shared_->verdicts.references();
-        return known.order(calls) || !known.baselines_of(calls).empty();
-    };
-    if (const std::scoped_lock lock(shared_->mutex); is_known()) return;
+std::vector<Observation> EndingEvaluator::run_order(const Calls& calls) {
     // A reference must not come from processes that a fault may have harmed.
     if (health_.has_seen_damage) host_.prepare({Processes::fresh, start_reason::control});
     std::vector<Observation> trials;
     for (std::uint32_t i = 0; i < (setup_.compares_data() ? baseline_count : 1); ++i) {
-        trials.push_back(
-            run({Purpose::baseline, 0, i, {.is_slow = i == 1, .serial_order = calls}}));
-        if (host_.must_repeat()) return;
+        const auto run_next = [&] {
+            trials.push_back(
+                run({Purpose::baseline, 0, i, {.is_slow = i == 1, .serial_order = calls}}));
+        };
+        i == 0 ? run_next() : hurry_after(trials.front().record, trials.back().record, run_next);
+        if (host_.must_repeat()) return {};
         if (trials.back().is_undecided()) break;
     }
-    const std::scoped_lock lock(shared_->mutex);
-    if (is_known()) return;
+    return trials;
+}
+
+/// The keys in the baselines of one reference must come from one job's sequences. So one job runs
+/// all of them, and any other that needs them waits.
+void EndingEvaluator::run_serial_baselines(const Calls& calls) {
+    std::unique_lock lock(shared_->mutex);
+    while (shared_->orders_under_way.contains(calls)) {
+        lock.unlock();
+        context_.attend("the baselines of an overlap");
+        std::this_thread::sleep_for(timing::job_poll);
+        lock.lock();
+    }
+    const References& known = shared_->verdicts.references();
+    if (known.order(calls) || !known.baselines_of(calls).empty()) return;
+    shared_->orders_under_way.insert(calls);
+    lock.unlock();
+    std::vector<Observation> trials;
+    try {
+        trials = run_order(calls);
+    } catch (const std::exception&) {
+        lock.lock();
+        shared_->orders_under_way.erase(calls);
+        throw;
+    }
+    lock.lock();
+    shared_->orders_under_way.erase(calls);
     for (Observation& trial : trials)
         shared_->order_shapes.merge(
-            shapes_written(shared_->evidence.add(std::move(trial)).writes()));
+            facts_.shapes.of(shared_->evidence.add(std::move(trial)).writes()));
 }
 
 /// A nightly job may also change the data of a request that had no fault.

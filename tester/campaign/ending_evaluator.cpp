@@ -50,6 +50,9 @@ void EndingEvaluator::abandon_trial() {
     is_watching_background_ = false;
     files_before_restart_.reset();
     watch_deadline_.reset();
+    is_preparing_ = false;
+    has_caught_up_ = {};
+    owed_ = {};
 }
 
 void EndingEvaluator::set_up() {
@@ -65,6 +68,7 @@ void EndingEvaluator::before_start() {
     if (!std::exchange(has_loaded_seed_, true)) data_.use_seed(facts_.seed);
     data_.reset();
     are_processes_new_ = true;
+    have_processes_had_fault_ = is_preparing_ = false;
     health_ = {};
     if (const auto time = std::exchange(next_start_time_, {}))
         context_.shared_time.set_time_of_day(*time);
@@ -128,10 +132,15 @@ bool EndingEvaluator::restore_for_probe() {
 
 Record EndingEvaluator::observe(const TrialPlan& wanted, std::uint32_t messages, const Loop& loop) {
     if (messages == 0 && !is_watching_background_) return loop(wanted, nullptr, {});
+    if (may_end_owing_process(wanted)) {
+        pass_shared_wait();
+        host_.prepare({});
+    }
+    const Moment began = real_now();
     TrialPlan plan = wanted;
     if (!plan.replicated) plan.replicated = replica_for(plan);
     if (messages > 0 && plan.staging == Staging()) plan.staging = staging_for(plan);
-    const bool only_watches = plan.only_watches_schedule();
+    const bool only_watches = plan.only_watches_schedule() || plan.only_waits;
     if (messages > 0 && setup_.has_preparation() && !only_watches) {
         plan.number = context_.numbers.reserve(needs_other_key(plan) ? 2 : 1);
         std::optional<Record> failed = run_prepare_commands(plan);
@@ -148,6 +157,8 @@ Record EndingEvaluator::observe(const TrialPlan& wanted, std::uint32_t messages,
         }
     }
     if (messages > 0) are_processes_new_ = false;
+    have_processes_had_fault_ |= plan.fault.has_value();
+    last_hurry_ = {};
     if (plan.only_tries_request) return loop(plan, nullptr, {});
     for (Worker& worker : pool_.workers())
         if (worker.stack_log) messages > 0 ? worker.stack_log->resume() : worker.stack_log->stop();
@@ -165,6 +176,7 @@ Record EndingEvaluator::observe(const TrialPlan& wanted, std::uint32_t messages,
     }
     if (messages > 0 && !only_watches && record.ending != Record::Ending::undecided)
         observe_end(plan, record);
+    record.took = std::chrono::ceil<std::chrono::microseconds>(real_now() - began);
     return record;
 }
 

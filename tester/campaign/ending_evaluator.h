@@ -3,6 +3,7 @@
 #include <mutex>
 
 #include "tester/campaign/application_data.h"
+#include "tester/campaign/data_shapes.h"
 #include "tester/campaign/evaluator.h"
 #include "tester/schedules/scheduled_runs.h"
 #include "tester/trial/write_recorder.h"
@@ -36,6 +37,9 @@ public:
     void before_trial(const TrialPlan& plan) override;
     // ending_survey.cpp: the same for all operations of the flows.
     FlowSurvey survey(const ChooseOperation& choose) override;
+    void add_baselines(FlowSurvey& survey, std::size_t operation) override;
+    const Record& first_baseline(const std::string& operation) const override;
+    void park() override;
     Record turn_to_operation() override;
     const std::map<Call, HttpCall>* prepared_calls() const override { return &prepared_calls_; }
     // ending_follow_ups.cpp: the trials that a verdict asks for.
@@ -43,18 +47,28 @@ public:
     void complete(TrialId trial) override { follow_up(trial, Probes::are_too_late); }
     // ending_recovery.cpp: which processes the next trial gets.
     bool clean_up(std::map<std::size_t, std::vector<model::Place>> used) override;
+    // ending_shared_wait.cpp
+    void pass_shared_wait() override;
     // ending_gaps.cpp
     std::vector<Gap> gaps(const Baseline& baseline, const Usage& usage) const override;
 
 private:
+    /// For each service: how many of its threads sleep on a timer of some length, and on a long
+    /// one.
+    using TimerCounts = std::map<std::string, std::array<std::size_t, 2>>;
+    /// The service of each process.
+    using ProcessSet = std::map<ClientId, std::string>;
+
     /// What the baselines have shown about how to run trials.
     struct Facts {
         std::shared_ptr<const ApplicationData::Seed> seed;
         /// A request goes differently right after another one, as behind a cache or a rate limit.
         bool needs_rest = false;
-        /// The steps and the kinds of change of a request that is finished.
+        /// The steps, the kinds of change and the timers of a request that is finished.
         std::multiset<std::string> goal_steps = {};
+        DataShapes shapes = {};
         std::set<std::string> goal_shapes = {};
+        TimerCounts goal_timers = {};
         /// A new process leaves files of its own, such as a token, which a restore would take away.
         bool has_files_per_process = false;
         /// A request has failed after such a restore.
@@ -85,12 +99,19 @@ private:
         Setup setup;
         Evidence evidence;
         Verdicts verdicts{evidence, setup};
-        /// The `situations_of` trials that have reached the goal, and whether one went on from
-        /// there.
-        std::set<std::string> watched;
-        bool has_late_steps = false;
+        /// For each `state_of` a trial: the shortest time for which one has stayed in it. It is
+        /// `timing::far_future` if all have stayed until their end.
+        std::map<std::string, Milliseconds> stays;
+        /// The `error_of` each trial whose service has had, or will get, many rounds of its loop.
+        std::set<std::string> with_rounds;
+        /// The shared waits that have not stayed quiet.
+        int wasted_waits = 0;
+        /// A fault in the first service has made the second one exit.
+        std::set<std::pair<std::string, std::string>> exits;
         /// What serial orders add to `Facts::goal_shapes`.
         std::set<std::string> order_shapes;
+        /// The orders whose baselines a job is running.
+        std::set<Calls> orders_under_way;
         /// See `Store::untested`. Each job has its own stores.
         std::set<std::string> untested;
     };
@@ -107,6 +128,31 @@ private:
         bool has_lost_files = false;
         /// Some trial has ended with wrong data.
         bool has_seen_damage = false;
+    };
+    /// What the next shared wait is for.
+    struct Owed {
+        ProcessSet processes = {};
+        std::vector<TrialId> trials = {};
+        bool has_late_work = false;
+    };
+    /// How the last trial has spent its horizon.
+    struct Hurry {
+        /// The processes to which it owes a shared wait.
+        ProcessSet survivors = {};
+        bool is_cut_short = false;
+    };
+    /// What a running trial has shown at its last look.
+    struct Outlook {
+        std::size_t events = 0;
+        std::size_t steps = 0;
+        /// Its `state_of`, since when it has had that, and for how many jumps.
+        std::string state = {};
+        TimeOfDay since = {};
+        Milliseconds stayed{0};
+        int jumps = 0;
+        bool is_finished = false;
+        bool needs_polls = false;
+        Haste haste = Haste::none;
     };
     /// What is known about an operation while another one has its turn.
     struct Parked {
@@ -148,7 +194,7 @@ private:
     Prepared run_script(const std::string& script, std::uint64_t number,
                         const std::shared_ptr<FlowTap>& tap);
     std::optional<Record> run_prepare_commands(const TrialPlan& plan);
-    Record run_prepare_round(TrialWrites& prepared);
+    Record run_prepare_round(TrialWrites& prepared, int rounds = 1);
     void await_prepared_jobs(TrialWrites& prepared);
 
     // ending_flows.cpp
@@ -163,10 +209,11 @@ private:
     bool shares_row(FlowOperation operation, const FlowRequest& other);
 
     // ending_survey.cpp
-    void find_operations(std::uint32_t flow, const Parked& common, FlowSurvey& survey);
-    Parked first_baseline_of(const FlowOperation& operation, const Parked& common, bool must_write);
+    void find_operations(std::uint32_t flow, const ChooseOperation& choose, FlowSurvey& survey);
+    bool is_left_out(const std::string& name, const ChooseOperation& choose) const;
+    Parked first_baseline_of(const FlowOperation& operation, std::size_t changes);
     void add_overlaps(FlowOperation& operation, FlowSurvey& survey);
-    void finish_baselines(FoundOperation& found, const Parked& common);
+    void finish_baselines(FoundOperation& found);
     void take_up(const FlowOperation& operation, const Parked& parked);
     std::set<std::string> unreached() const;
 
@@ -187,11 +234,25 @@ private:
     Record without_runs(Record idle) const;
 
     // ending_horizon.cpp
-    void learn_goal(const Record& baseline);
-    Haste haste_for(const TrialPlan& plan);
-    static std::set<std::string> situations_of(const TrialPlan& plan);
-    /// With the tables that are ignored, because a job may wait in one.
-    static std::set<std::string> shapes_written(const TrialWrites& trial);
+    static std::multiset<std::string> executed_steps(const Record& record);
+    /// Whether there is a step after the first so many, other than a poll that found something.
+    static bool has_work_since(const Record& record, std::size_t steps);
+    void learn_goal(const std::vector<const Record*>& baselines);
+    TimerCounts count_timers() const;
+    bool has_new_timer() const;
+    bool may_hurry(const TrialPlan& plan) const;
+    bool has_pending_work() const;
+    /// What decides whether anything can still happen. Empty while work is surely pending.
+    std::string state_of(const TrialPlan& plan, const Record& record) const;
+    Milliseconds stay_in(const std::string& state) const;
+    void note_stay(const std::string& state, Milliseconds time);
+    static std::string error_of(const TrialPlan& plan);
+    /// The processes that have seen the trial's error, unless another trial has covered that one.
+    ProcessSet in_need_of_rounds(const TrialPlan& plan) const;
+    void note_hurry(const TrialPlan& plan, const ProcessSet& before, const Outlook& outlook);
+    void look_again(const TrialPlan& plan, const Record& record, Outlook& outlook);
+    Haste choose_haste(const TrialPlan& plan, const Outlook& outlook) const;
+    bool may_end_runs(const TrialPlan& plan, const Record& record, Outlook& outlook);
     /// Whether the trial has the baseline's whole state, with nothing pending in any server.
     bool is_at_goal(const TrialPlan& plan, const Record& record) const;
     /// Whether a fault has come, and has kept none of the baseline's steps and writes away.
@@ -199,6 +260,13 @@ private:
     /// Whether a job waits in a library that only many polls bring to recover it.
     bool needs_many_polls(const Record& record) const;
     Record run_with_haste(const TrialPlan& plan, const Loop& loop);
+
+    // ending_shared_wait.cpp
+    ProcessSet live_services() const;
+    void join_shared_wait(const Observation& trial, const ProcessSet& survivors);
+    bool may_end_owing_process(const TrialPlan& plan) const;
+    void note_exits(const TrialPlan& plan, const ProcessSet& before);
+    bool is_quiet(const Record& wait) const;
 
     // ending_baselines.cpp
     void try_request();
@@ -213,11 +281,14 @@ private:
     Reference reference_of(const Record& first, const Record& second) const;
     Record learn_by_data(Record first);
     Record run_second_baseline(const Record& first);
-    void check_rest();
+    void check_rest(const Record& fresh, const Record& kept);
+    /// Calls `run`, whose baselines may hurry once they have done as much as these two.
+    void hurry_after(const Record& first, const Record& second, const std::function<void()>& run);
     Record run_baseline(const TrialPlan& plan = {});
     Record learn_by_key();
     void try_kept_processes();
     void run_serial_baselines(const Calls& calls);
+    std::vector<Observation> run_order(const Calls& calls);
     void run_late_baselines();
 
     // ending_follow_ups.cpp
@@ -251,6 +322,10 @@ private:
     Facts facts_;
     std::shared_ptr<Shared> shared_ = std::make_shared<Shared>(setup_);
     Health health_;
+    Owed owed_;
+    Hurry last_hurry_;
+    /// While a baseline repeats earlier ones: whether it has done all that they have.
+    std::function<bool(const Record& so_far)> has_caught_up_;
     /// The time that the first start took, and when the idle watch gives way to an early request.
     Elapsed start_time_{};
     std::optional<Moment> watch_deadline_;
@@ -263,11 +338,14 @@ private:
     bool has_tried_request_ = false;
     bool are_processes_new_ = true;
     bool is_watching_background_ = false;
+    bool is_preparing_ = false;
+    bool have_processes_had_fault_ = false;
     std::uint64_t starts_at_begin_ = 0;
     std::set<std::string> refused_while_idle_;
     std::multimap<Processes, Record> spare_baselines_;
     std::map<Call, HttpCall> prepared_calls_;
-    /// By the labels of the operations.
+    /// What all operations begin with, and the same by their labels.
+    Parked common_;
     std::map<std::string, Parked> parked_;
 };
 

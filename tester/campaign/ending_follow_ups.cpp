@@ -44,7 +44,8 @@ Record EndingEvaluator::conclude(const TrialPlan& plan, Record record) {
 Record EndingEvaluator::follow_up(TrialId trial, Probes probes) {
     while (!host_.must_repeat()) {
         std::unique_lock lock(shared_->mutex);
-        Verdict verdict = shared_->verdicts.of(trial);
+        Verdict verdict = shared_->verdicts.of(
+            trial, probes == Probes::can_run ? Verdicts::Kind::provisional : Verdicts::Kind::final);
         lock.unlock();
         const auto* const request = std::get_if<TrialRequest>(&verdict);
         if (!request) {
@@ -104,9 +105,14 @@ void EndingEvaluator::run_requested(const TrialRequest& request) {
 
 const Observation& EndingEvaluator::add(Observation trial) {
     trial.has_disturbed_process = std::ranges::any_of(pool_.workers(), has_seen_an_error);
+    const Hurry hurry = std::exchange(last_hurry_, {});
+    trial.is_hurried = !hurry.survivors.empty();
+    trial.is_cut_short = hurry.is_cut_short;
     const std::scoped_lock lock(shared_->mutex);
     for (const Store* const store : servers_.stores()) shared_->untested.merge(store->untested());
-    return shared_->evidence.add(std::move(trial));
+    const Observation& added = shared_->evidence.add(std::move(trial));
+    join_shared_wait(added, hurry.survivors);
+    return added;
 }
 
 Observation EndingEvaluator::run(const TrialRequest& request, Milliseconds ahead) {

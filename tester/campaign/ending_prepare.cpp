@@ -26,10 +26,12 @@ std::set<std::string> targets_of(const TrialWrites& trial) {
     return targets;
 }
 
-/// Whether something that the command has made, such as a cart, would expire during another round.
-bool expires_soon(const TrialWrites& prepared) {
+/// Whether something that the command has made, such as a cart, would expire during so many more
+/// rounds.
+bool expires_soon(const TrialWrites& prepared, int rounds = 1) {
     const double now = seconds_since_1970(prepared.ended);
-    const double soon = seconds_since_1970(prepared.ended + 3 * timing::application_start);
+    const double soon =
+        seconds_since_1970(prepared.ended + (rounds + 2) * timing::application_start);
     for (const Write& write : prepared.writes)
         for (const auto& [column, value] : write.after.value_or(Row()))
             if (const auto time = time_in(value, now);
@@ -40,10 +42,11 @@ bool expires_soon(const TrialWrites& prepared) {
 
 }  // namespace
 
-Record EndingEvaluator::run_prepare_round(TrialWrites& prepared) {
-    is_watching_background_ = true;
-    Record record = host_.run_trial({}, 0);
-    is_watching_background_ = false;
+Record EndingEvaluator::run_prepare_round(TrialWrites& prepared, int rounds) {
+    is_watching_background_ = is_preparing_ = true;
+    Record record =
+        host_.run_trial({.staging = {.settles_for = rounds * timing::application_start}}, 0);
+    is_watching_background_ = is_preparing_ = false;
     if (const auto& writes = record.application.value().writes) {
         prepared.writes.insert(prepared.writes.end(), writes->writes.begin(), writes->writes.end());
         prepared.ended = writes->ended;
@@ -65,8 +68,11 @@ void EndingEvaluator::await_prepared_jobs(TrialWrites& prepared) {
         return usual && std::ranges::includes(targets_of(prepared), *usual) &&
                std::ranges::all_of(data_.leftovers(), &Leftover::is_in_log);
     };
-    for (int i = 0; i < most_prepare_rounds && !is_done() && !expires_soon(prepared); ++i)
-        if (const Record round = run_prepare_round(prepared);
+    // Each round begins with short jumps, so one long round is much quicker.
+    const int at_once =
+        usual || expires_soon(prepared, most_prepare_rounds) ? 1 : most_prepare_rounds;
+    for (int i = 0; i < most_prepare_rounds && !is_done() && !expires_soon(prepared); i += at_once)
+        if (const Record round = run_prepare_round(prepared, at_once);
             !round.ended.empty() || !round.why.empty())
             break;
     // Only what all baselines have is worth waiting for.
@@ -106,7 +112,8 @@ std::optional<Record> EndingEvaluator::run_prepare_command(std::uint64_t number,
     Prepared prepared =
         setup_.prepare ? run_script(*setup_.prepare, number, {}) : prepare_operation(number, call);
     if (prepared.failure().empty()) {
-        await_prepared_jobs(prepared.writes);
+        // The first request of a flow follows no other.
+        if (setup_.prepare || prepared.run.calls.size() > 1) await_prepared_jobs(prepared.writes);
         data_.skip_writes();
         return {};
     }

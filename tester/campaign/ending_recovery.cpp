@@ -76,6 +76,7 @@ bool EndingEvaluator::recover() {
 
 bool EndingEvaluator::restart_damaged() {
     std::vector<Worker>& workers = pool_.workers();
+    if (!health_.damaged.empty()) pass_shared_wait();
     for (Worker& worker : workers)
         if (health_.damaged.contains(worker.service)) pool_.stop(worker);
     health_.damaged.clear();

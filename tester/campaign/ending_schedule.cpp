@@ -102,6 +102,8 @@ Record EndingEvaluator::run_watch(const TrialPlan& plan, const Loop& loop) {
     std::int64_t jumps = 0;
     std::size_t events = 0;
     Haste haste = Haste::none;
+    Outlook outlook;
+    std::map<std::string, TimeOfDay> states;
     const Calibration calibration = context_.calibration;
     Record record = loop(plan, &recorder_, [&](const Record& so_far) {
         const auto elapsed =
@@ -111,6 +113,9 @@ Record EndingEvaluator::run_watch(const TrialPlan& plan, const Loop& loop) {
             elapsed > plan.staging.watch_for - horizon() &&
             std::exchange(events, so_far.events.size()) != so_far.events.size())
             haste = needs_many_polls(so_far) ? Haste::thorough : Haste::none;
+        if (facts_.runs && haste == Haste::none && may_end_runs(plan, so_far, outlook))
+            return outlook.haste = Haste::end;
+        if (outlook.is_finished && plan.fault) states.emplace(outlook.state, outlook.since);
         ++jumps;
         if (!is_open_ended || elapsed < *next || next + 1 == watches.end() || haste == Haste::end)
             return haste;
@@ -121,6 +126,11 @@ Record EndingEvaluator::run_watch(const TrialPlan& plan, const Loop& loop) {
         return haste;
     });
     if (plan.only_watches_schedule()) context_.calibration = calibration;
+    if (record.ending == Record::Ending::undecided || outlook.haste == Haste::end) return record;
+    // A state that has come only near the end has not been watched for long.
+    for (const auto& [state, since] : states)
+        if (state != outlook.state || since - began < plan.staging.watch_for / 2)
+            note_stay(state, state == outlook.state ? timing::far_future : Milliseconds());
     return record;
 }
 

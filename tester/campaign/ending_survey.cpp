@@ -1,7 +1,8 @@
-// Finds the operations of the flows, and runs their baselines. All of that needs two starts, and
-// comes before any fault, so that no reference is made by a process that a fault has harmed.
+// Finds the operations of the flows, with one baseline each. An operation gets its other baselines
+// when its turn first comes, in processes that no fault can have harmed.
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -17,6 +18,10 @@ using OperationState = FoundOperation::State;
 
 constexpr std::size_t most_candidates = 100;
 constexpr std::size_t most_other_operations = 3;
+
+std::string label_of(const std::string& name, std::ptrdiff_t namesakes) {
+    return namesakes == 0 ? name : fmt::format("{} ({})", name, namesakes + 1);
+}
 
 std::set<std::string> step_names_in(const Record& record) {
     std::set<std::string> names;
@@ -62,25 +67,48 @@ void EndingEvaluator::take_up(const FlowOperation& operation, const Parked& park
     spare_baselines_ = parked.baselines;
 }
 
+void EndingEvaluator::park() {
+    pass_shared_wait();
+    abandon_trial();
+    for (auto& [label, parked] : parked_)
+        if (parked.shared == shared_) {
+            parked.facts = facts_;
+            parked.baselines = spare_baselines_;
+        }
+}
+
 EndingEvaluator::Parked EndingEvaluator::first_baseline_of(const FlowOperation& operation,
-                                                           const Parked& common, bool must_write) {
-    take_up(operation, common);
+                                                           std::size_t changes) {
+    take_up(operation, common_);
     shared_ = std::make_shared<Shared>(setup_);
-    shared_->evidence.facts = common.shared->evidence.facts;
-    shared_->evidence.add(*common.shared->evidence.find(Purpose::idle, 0));
+    shared_->evidence.facts = common_.shared->evidence.facts;
+    shared_->evidence.add(*common_.shared->evidence.find(Purpose::idle, 0));
     take_data_back();
     Record first = run_first_baseline();
     // A service may drop a request that it has seen, although the data was taken back.
-    if (must_write && !host_.must_repeat() &&
+    const auto traces = std::ranges::count_if(
+        first.traits, [](const auto& each) { return each.second.leaves_trace; });
+    if (std::cmp_less(traces, changes) && !host_.must_repeat() &&
         first.application.value().writes->writing_steps.empty())
         first = run_fresh_baseline({.is_slow = true}, idle_watch_length());
     return {facts_, shared_, first};
 }
 
-void EndingEvaluator::find_operations(std::uint32_t flow, const Parked& common,
+/// Only baselines show how many operations a request's name has, so none of them may be wanted.
+bool EndingEvaluator::is_left_out(const std::string& name, const ChooseOperation& choose) const {
+    std::ptrdiff_t calls = 0;
+    for (const FlowRun& run : *common_.facts.flow_runs)
+        calls += std::ranges::count_if(run.calls,
+                                       [&](const HttpCall& each) { return each.has_name(name); });
+    for (std::ptrdiff_t namesakes = 0; namesakes < calls; ++namesakes)
+        if (choose(label_of(name, namesakes), 0) != OperationState::left_out) return false;
+    return true;
+}
+
+void EndingEvaluator::find_operations(std::uint32_t flow, const ChooseOperation& choose,
                                       FlowSurvey& survey) {
     take_data_back();
-    const FlowRun& run = common.facts.flow_runs->at(flow);
+    const FlowRun& run = common_.facts.flow_runs->at(flow);
     const std::vector<Candidate> candidates = candidates_of(flow, run, record_flow(flow));
     if (candidates.size() > most_candidates)
         throw NotTestable(
@@ -100,13 +128,17 @@ void EndingEvaluator::find_operations(std::uint32_t flow, const Parked& common,
             return each.operation.requests.at(0).name == name;
         };
         const auto namesakes = std::ranges::count_if(survey.operations, has_its_name);
-        FoundOperation found = {
-            {.label = namesakes == 0 ? name : fmt::format("{} ({})", name, namesakes + 1),
-             .requests = {candidate.request},
-             .is_idempotent = is_idempotent(call, run.key)}};
+        FoundOperation found = {{.label = label_of(name, namesakes),
+                                 .requests = {candidate.request},
+                                 .is_idempotent = is_idempotent(call, run.key)}};
+        if (is_left_out(name, choose)) {
+            writes = true;
+            found.state = OperationState::left_out;
+            if (namesakes == 0) survey.operations.push_back(std::move(found));
+            continue;
+        }
         try {
-            Parked parked = first_baseline_of(found.operation, common,
-                                              call.has_changed_data && !call.is_safe());
+            Parked parked = first_baseline_of(found.operation, call.is_safe() ? 0 : call.changes);
             if (host_.must_repeat()) return;
             if (!why_nothing_is_compared(reference_of(parked.first, parked.first), seen(), setup_)
                      .empty()) {
@@ -146,10 +178,13 @@ void EndingEvaluator::add_overlaps(FlowOperation& operation, FlowSurvey& survey)
     operation.has_second_customer = has_second_customer();
     const std::set<std::string> tables = tables_of(operation);
     std::vector<const FlowOperation*> others;
+    const auto may_share_row = [&](const FoundOperation& other) {
+        if (!parked_.contains(other.operation.label))
+            return other.state == OperationState::left_out && !tables.empty();
+        return std::ranges::find_first_of(tables, tables_of(other.operation)) != tables.end();
+    };
     for (const FoundOperation& each : survey.operations)
-        if (&each.operation != &operation && parked_.contains(each.operation.label) &&
-            std::ranges::find_first_of(tables, tables_of(each.operation)) != tables.end())
-            others.push_back(&each.operation);
+        if (&each.operation != &operation && may_share_row(each)) others.push_back(&each.operation);
     // Every request may update the same session, so those with a similar path come first.
     const std::vector<std::string> path = segments_of(operation.label);
     std::ranges::stable_sort(others, std::greater(), [&](const FlowOperation* each) {
@@ -162,28 +197,49 @@ void EndingEvaluator::add_overlaps(FlowOperation& operation, FlowSurvey& survey)
             operation.requests.size() <= most_other_operations && i < 2 * most_other_operations;
         if (has_room && shares_row(operation, other))
             operation.requests.push_back(other);
-        else
+        else if (parked_.contains(others[i]->label))
             survey.apart.insert(fmt::format("{} during {}", others[i]->label, operation.label));
     }
 }
 
-void EndingEvaluator::finish_baselines(FoundOperation& found, const Parked& common) try {
+/// It changes nothing until it has succeeded, so that it can be repeated.
+void EndingEvaluator::finish_baselines(FoundOperation& found) {
     Parked& parked = parked_.at(found.operation.label);
-    parked.facts.has_files_per_process = common.facts.has_files_per_process;
     take_up(found.operation, parked);
-    shared_->evidence.add(*common.shared->evidence.find(Purpose::idle, 0, 1));
+    facts_.has_files_per_process = common_.facts.has_files_per_process;
+    shared_ = std::make_shared<Shared>(setup_);
+    shared_->evidence.facts = parked.shared->evidence.facts;
+    for (const Observation& trial : parked.shared->evidence.trials()) shared_->evidence.add(trial);
+    shared_->evidence.add(*common_.shared->evidence.find(Purpose::idle, 0, 1));
     health_ = {};
     take_data_back();
     const Record second = learn_by_data(parked.first);
+    if (host_.must_repeat()) return;
     // The campaign asks for this one first.
     spare_baselines_.emplace_hint(spare_baselines_.lower_bound(Processes::fresh), Processes::fresh,
                                   second);
-    parked.facts = facts_;
-    parked.baselines = spare_baselines_;
-} catch (const NotTestable& error) {
-    found.state = OperationState::untestable;
-    found.why = error.what();
-    host_.prepare({Processes::fresh, start_reason::not_kept});
+    parked.shared = shared_;
+}
+
+void EndingEvaluator::add_baselines(FlowSurvey& survey, std::size_t operation) {
+    park();
+    FoundOperation& found = survey.operations.at(operation);
+    found.operation.requests.resize(1);
+    take_up(found.operation, parked_.at(found.operation.label));
+    if (have_processes_had_fault_ || pool_.processes().empty())
+        host_.prepare({Processes::fresh, start_reason::baseline});
+    try {
+        add_overlaps(found.operation, survey);
+        if (!host_.must_repeat()) finish_baselines(found);
+    } catch (const NotTestable& error) {
+        found.state = OperationState::untestable;
+        found.why = error.what();
+        host_.prepare({Processes::fresh, start_reason::not_kept});
+    }
+}
+
+const Record& EndingEvaluator::first_baseline(const std::string& operation) const {
+    return parked_.at(operation).first;
 }
 
 std::set<std::string> EndingEvaluator::unreached() const {
@@ -214,21 +270,23 @@ FlowSurvey EndingEvaluator::survey(const ChooseOperation& choose) {
         if (!host_.must_repeat()) watch_idle();
     }
     if (!host_.must_repeat()) record_flows();
-    Parked common = {facts_, shared_, {}};
+    common_ = {facts_, shared_, {}};
     FlowSurvey survey;
     for (std::uint32_t flow = 0; flow < setup_.flows.size() && !host_.must_repeat(); ++flow)
-        find_operations(flow, common, survey);
-    survey.unreached = unreached();
-    for (std::size_t i = 0; i < survey.operations.size() && !host_.must_repeat(); ++i) {
+        find_operations(flow, choose, survey);
+    const auto lacks_baseline = [](const FoundOperation& each) {
+        return each.state == OperationState::left_out;
+    };
+    if (std::ranges::none_of(survey.operations, lacks_baseline)) survey.unreached = unreached();
+    for (std::size_t i = 0; i < survey.operations.size(); ++i) {
         FoundOperation& found = survey.operations[i];
         if (const OperationState state = choose(found.operation.label, i);
             state != OperationState::chosen)
             found.state = state;
-        if (found.state == OperationState::chosen) add_overlaps(found.operation, survey);
     }
     list_refused(survey);
     if (host_.must_repeat()) return {};
-    take_up({}, common);
+    take_up({}, common_);
     // The recurring work is the same for all operations, so only one of them tests it.
     if (const auto first =
             std::ranges::find(survey.operations, OperationState::chosen, &FoundOperation::state);
@@ -237,18 +295,15 @@ FlowSurvey EndingEvaluator::survey(const ChooseOperation& choose) {
             parked_.at(first->operation.label)
                 .shared->evidence.add({{Purpose::schedule}, std::move(*watch)});
     start_second_time();
-    common.facts = facts_;
-    for (FoundOperation& found : survey.operations)
-        if (found.state == OperationState::chosen && !host_.must_repeat())
-            finish_baselines(found, common);
+    common_.facts = facts_;
     return survey;
 }
 
 Record EndingEvaluator::turn_to_operation() {
-    const Parked parked = std::move(parked_.extract(setup_.operation.label).mapped());
+    const Parked& parked = parked_.at(setup_.operation.label);
     take_up(setup_.operation, parked);
     // The last operation may have harmed a service that only this one needs.
-    health_.needs_check = true;
+    health_.needs_check |= have_processes_had_fault_;
     return parked.first;
 }
 

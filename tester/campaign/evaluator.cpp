@@ -6,6 +6,11 @@
 
 namespace redeliver::tester {
 
+const Record& Evaluator::first_baseline(const std::string& /*operation*/) const {
+    static const Record none;
+    return none;
+}
+
 std::shared_ptr<const WorkerLog> telling_log(const Record& record) {
     for (const auto& log : record.logs)
         if (record.why.starts_with(log->worker() + " ") && !log->text().empty()) return log;

@@ -64,8 +64,13 @@ public:
     virtual void after_start(const Record& start) = 0;
     /// Runs the first trials without faults, and returns one of them.
     virtual Record learn(const TrialPlan& plan, std::uint32_t messages) = 0;
-    /// With flows, in place of that: finds their operations, and runs the baselines of all.
+    /// With flows, in place of that: finds their operations, and runs one baseline of each.
     virtual FlowSurvey survey(const ChooseOperation& /*choose*/) { return {}; }
+    virtual const Record& first_baseline(const std::string& operation) const;
+    /// Finds the overlaps of one of them and runs its other baselines, or marks it as untestable.
+    virtual void add_baselines(FlowSurvey& /*survey*/, std::size_t /*operation*/) {}
+    /// Puts aside what is known about the last operation.
+    virtual void park() {}
     /// Takes up the baselines of `Setup::operation`. Returns the one with the call stacks.
     virtual Record turn_to_operation() { return {}; }
     virtual const std::map<Call, HttpCall>* prepared_calls() const { return nullptr; }
@@ -86,6 +91,8 @@ public:
     /// Takes back what the last trial has left in these places, and anywhere else. False if the
     /// processes must start again.
     virtual bool clean_up(std::map<std::size_t, std::vector<model::Place>> used) = 0;
+    /// Lets the horizon pass that trials have left to these processes. Call it before they end.
+    virtual void pass_shared_wait() {}
     /// An exception has ended a trial. The next one gets fresh processes.
     virtual void abandon_trial() {}
     /// What this way of judging has not tested.

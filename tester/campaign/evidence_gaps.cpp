@@ -143,6 +143,14 @@ void GapList::list(Gap::Kind kind, Weight weight, std::set<std::string> names,
 std::vector<Gap> evidence_gaps(const Evidence& evidence, const Setup& setup) {
     GapList gaps;
     list_overlaps(evidence, setup, gaps);
+    const auto has_ended_early = [&](const Observation& trial) {
+        return trial.is_cut_short && evidence.find(Purpose::own_horizon, trial.id) == nullptr;
+    };
+    if (std::ranges::any_of(evidence.trials(), has_ended_early))
+        gaps.add(Gap::Kind::faults, GapWeight::listed,
+                 "in some trials, a timer of an event loop that the next request cancels, because "
+                 "they have "
+                 "shared their horizon (use --exhaustive)");
     const References references(evidence, setup);
     if (const References::Pointer reference = references.baseline())
         list_uncompared(*reference, evidence.facts, setup, references.schedule().recurring, gaps);

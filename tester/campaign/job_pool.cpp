@@ -68,7 +68,13 @@ Record JobPool::run(const TrialPlan& plan) {
 void JobPool::rest() {
     Lock lock(mutex_);
     tasks_.clear();
-    while (busy_jobs_ > 0) wait(lock);
+    ++rests_;
+    waiting_jobs_ = live_jobs_;
+    changed_.notify_all();
+    lock.unlock();
+    first_.pass_shared_wait();
+    lock.lock();
+    while (waiting_jobs_ > 0) wait(lock);
     for (const ProcessRunner::Lessons& each : std::exchange(news_, {})) first_.learn_from(each);
 }
 
@@ -113,17 +119,27 @@ void JobPool::run_job() {
         waiting_for_ = waiting_for;
     };
     bool is_new = true;
+    std::size_t rests = 0;
     std::shared_ptr<Task> task;
     try {
         ProcessRunner runner(std::move(options));
         Lock lock(mutex_);
         runner.copy_baseline(first_);
         is_new = false;
+        rests = rests_;
         --new_jobs_;
         for (std::size_t turn = turn_; !is_stopping_;) {
             if (std::exchange(turn, turn_) != turn_) {
                 runner.copy_baseline(first_);
                 --new_jobs_;
+            }
+            if (rests != rests_) {
+                lock.unlock();
+                runner.pass_shared_wait();
+                lock.lock();
+                rests = rests_;
+                --waiting_jobs_;
+                changed_.notify_all();
             }
             task = take_task();
             if (!task) {
@@ -149,6 +165,7 @@ void JobPool::run_job() {
         const std::scoped_lock lock(mutex_);
         if (ends_run) internal_error_ = std::current_exception();
         if (is_new) --new_jobs_;
+        if (!is_new && rests != rests_) --waiting_jobs_;
         --live_jobs_;
         if (!task) return;
         task->is_taken = false;

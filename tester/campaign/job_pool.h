@@ -29,7 +29,8 @@ public:
     /// Announces calls of `run`, and forgets those that were announced before.
     void queue(const std::vector<TrialPlan>& plans);
     Record run(const TrialPlan& plan);
-    /// Returns when no job runs a trial, and the first runner knows all that they have observed.
+    /// Returns when each job has ended its trial and passed its shared wait, and the first runner
+    /// knows all that they have observed.
     void rest();
     /// The first runner has turned to another operation. The jobs follow, and keep their processes.
     void follow_first();
@@ -65,8 +66,11 @@ private:
     std::size_t new_jobs_ = 0;
     std::size_t busy_jobs_ = 0;
     std::size_t live_jobs_ = 0;
-    /// Counts the calls of `follow_first`.
+    /// These count the calls of `follow_first` and of `rest`.
     std::size_t turn_ = 0;
+    std::size_t rests_ = 0;
+    /// The jobs that have yet to pass their shared wait.
+    std::size_t waiting_jobs_ = 0;
     bool is_paused_ = false;
     /// What the other jobs have yet to tell the first, and what that knew at its last trial.
     std::vector<ProcessRunner::Lessons> news_;

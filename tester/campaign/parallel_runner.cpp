@@ -63,6 +63,7 @@ Record ParallelRunner::run(const TrialPlan& plan) {
 
 std::optional<Record> ParallelRunner::await_next() {
     if (threads_.empty() && !records_[next_]) {
+        alone_.pass_shared_wait();
         alone_.stop();
         alone_.end_baseline();
         if (std::exchange(adapts_to_load_, false) && needs_processors())
@@ -108,6 +109,8 @@ void ParallelRunner::run_job(std::uint32_t meeting) try {
     };
     ProcessRunner::Options options = options_;
     options.attend = attend;
+    // This job may be stopped after any trial.
+    options.may_share_wait = false;
     ProcessRunner runner(std::move(options));
     std::unique_lock lock(mutex_);
     runner.copy_baseline(alone_);
@@ -208,7 +211,12 @@ void ParallelRunner::stop() {
 }
 
 void ParallelRunner::rest() {
-    pool_ ? pool_->rest() : stop_jobs();
+    if (pool_) {
+        pool_->rest();
+    } else {
+        stop_jobs();
+        alone_.pass_shared_wait();
+    }
     is_resting_ = true;
 }
 

@@ -40,7 +40,8 @@ public:
     /// Announces the next calls of `run`, and forgets those that were announced before.
     void queue(std::vector<TrialPlan> plans);
     Record run(const TrialPlan& plan);
-    /// Waits for the jobs. They then keep their processes through `alone` and `turn_to`.
+    /// Waits for the jobs, and lets the horizons pass that their trials share. The jobs then keep
+    /// their processes through `alone` and `turn_to`.
     void rest();
     void turn_to(const FlowOperation& operation);
     /// Kills all workers, and throws if one survives.

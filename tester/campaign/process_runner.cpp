@@ -70,6 +70,7 @@ ProcessRunner::ProcessRunner(Options options)
             const std::string& operation = options_.setup.operation.label;
             if (text.empty() && !operation.empty() && !calibration_.has_baseline)
                 text = "the baseline of " + operation;
+            if (waiting_for.empty()) waiting_for = "the processes to finish their work";
             attend(text.empty() ? waiting_for : text);
         };
     for (model::Server* const broker : servers_.brokers()) {
@@ -104,7 +105,8 @@ TrialContext ProcessRunner::context() {
             shared_publisher_,
             options_.is_exhaustive,
             options_.may_add_replicas,
-            options_.tests_schedule};
+            options_.tests_schedule,
+            options_.may_share_wait};
 }
 
 void ProcessRunner::copy_baseline(const ProcessRunner& other) {
@@ -135,8 +137,19 @@ FlowSurvey ProcessRunner::survey(const ChooseOperation& choose) {
     }
 }
 
+void ProcessRunner::add_baselines(FlowSurvey& survey, std::size_t operation) {
+    const std::string what = "the baseline of " + survey.operations.at(operation).operation.label;
+    repeat_after_internal_error(what, [&] {
+        for (must_repeat_ = true; std::exchange(must_repeat_, false);) {
+            evaluator_->add_baselines(survey, operation);
+            if (must_repeat_) stop();
+        }
+    });
+}
+
 void ProcessRunner::turn_to(const FlowOperation& operation) {
     must_repeat_ = false;
+    evaluator_->park();
     aim_at(operation);
     calibration_.has_free_sleep =
         first_stacks_.emplace(evaluator_->turn_to_operation()).has_free_sleep;
@@ -167,6 +180,14 @@ void ProcessRunner::complete(std::size_t trial) {
     repeat_after_internal_error("a control", [&] {
         must_repeat_ = false;
         evaluator_->complete(trial);
+    });
+}
+
+void ProcessRunner::pass_shared_wait() {
+    repeat_after_internal_error("the horizon that trials share", [&] {
+        must_repeat_ = false;
+        evaluator_->pass_shared_wait();
+        if (must_repeat_) can_keep_ = false;
     });
 }
 
@@ -377,7 +398,7 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
     if (sandbox_) report_refusals();
     describe_servers(record);
     if (!message_.is_ordered()) record.order.clear();
-    if (messages == 0) return record;
+    if (messages == 0 || plan.only_waits) return record;
     if (!before_faults_ && !plan.fault && plan.clock == Clock::stands) effects_.check_total(record);
     record.start = start_;
     if (options_.logs_first_stacks && pool_.logs_stacks() && !plan.only_tries_request &&

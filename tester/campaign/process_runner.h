@@ -38,6 +38,8 @@ public:
         bool is_exhaustive = false;
         bool may_add_replicas = true;
         bool tests_schedule = true;
+        /// See `TrialContext`.
+        bool may_share_wait = true;
         /// The first processes get the hooks that find source lines.
         bool logs_first_stacks = false;
         std::shared_ptr<StartLog> start_log = std::make_shared<StartLog>();
@@ -65,8 +67,13 @@ public:
         return {seen_, calibration_, shortcuts_, refusals(), pool_.why_real_time()};
     }
 
-    /// With flows, these two come before any trial. The second chooses what the next trials test.
+    /// With flows, these come before the trials of an operation. See `Evaluator`.
     FlowSurvey survey(const ChooseOperation& choose);
+    const Record& first_baseline(const std::string& operation) const {
+        return evaluator_->first_baseline(operation);
+    }
+    void add_baselines(FlowSurvey& survey, std::size_t operation);
+    /// Chooses what the next trials test.
     void turn_to(const FlowOperation& operation);
 
     /// The first trial must have no fault. It throws unless that trial shows the workers at work.
@@ -78,6 +85,8 @@ public:
     void stop();
     /// See `Evaluator::complete`.
     void complete(std::size_t trial);
+    /// See `Evaluator::pass_shared_wait`. Until then, the verdicts of `run` are provisional.
+    void pass_shared_wait();
 
     /// How often each message of a full trial must take effect.
     Effects expected() const;

@@ -63,6 +63,18 @@ UserAnswers note_newer_questions(const StoredRun& run, const CampaignResult& cam
     return answers;
 }
 
+void add_open_horizons(const StoredRun& run, std::vector<Gap>& gaps) {
+    const Verdicts verdicts(*run.evidence, run.setup);
+    const auto open = std::ranges::count_if(
+        run.campaign, [&](TrialId trial) { return verdicts.lacks_horizon(trial); });
+    if (open > 0)
+        gaps.push_back({.kind = Gap::Kind::faults,
+                        .text = fmt::format("late work after {} of the trials, because the horizon "
+                                            "that they share has not passed",
+                                            open),
+                        .prevents_pass = true});
+}
+
 void list_libraries(const StoredRun& run, Summary& summary) {
     const References::Pointer reference = References(*run.evidence, run.setup).baseline();
     if (!reference) return;
@@ -131,6 +143,7 @@ Summary summarize(const StoredRun& run, const CampaignPlan& plan, CampaignResult
     if (run.evidence)
         for (Gap& gap : evidence_gaps(*run.evidence, run.setup))
             usage.own_gaps.push_back(std::move(gap));
+    if (run.evidence) add_open_horizons(run, usage.own_gaps);
     summary.gaps = gaps_of(campaign, plan, run.setup, usage, run.faults_left_out);
     std::vector<PlannedFault> ignored;
     for (const PlannedFault& fault : plan.shard.select(campaign.whole_plan, ignored))

@@ -9,6 +9,7 @@
 
 #include "tester/campaign/coverage.h"
 #include "tester/campaign/open_questions.h"
+#include "tester/campaign/time_estimate.h"
 #include "tester/flows/survey.h"
 #include "tester/process/not_testable.h"
 #include "tester/topology/options.h"
@@ -103,15 +104,16 @@ public:
     virtual void attend(std::string_view /*waiting_for*/) {}
     /// The sandbox has just refused a connection or a write, or a start has failed.
     virtual void on_notice(std::string_view /*label*/, const std::string& /*text*/) {}
-    /// With flows: when their operations are known, and before each is tested.
+    /// With flows: when their operations are known, and whenever one gets its turn.
     virtual void on_survey(const FlowSurvey& /*survey*/) {}
     virtual void on_operation(const FlowOperation& /*operation*/) {}
     /// After the first trial. The result has its setup, its broker and the source of effects.
     virtual void on_first_trial(const Record& /*first*/, const Result& /*so_far*/) {}
-    /// Only an application has an estimate of the time that its single faults take.
-    virtual void on_planned(const CampaignResult& /*campaign*/,
-                            std::optional<std::chrono::seconds> /*estimate*/) {}
-    virtual void on_trial(std::size_t /*done*/, std::size_t /*of*/) {}
+    virtual void on_planned(const CampaignResult& /*campaign*/) {}
+    /// Once, before the first fault of the run. It covers the single faults.
+    virtual void on_estimate(const Estimate& /*estimate*/) {}
+    /// The trials are those of one operation, and the time is that of the whole run.
+    virtual void on_trial(std::size_t /*done*/, std::size_t /*of*/, Seconds /*left*/) {}
     /// A finding is confirmed long before the campaign ends.
     virtual void on_confirmed(const Finding& /*finding*/, double /*seconds*/) {}
     /// Just before that, if the finding has a new cause: the result so far, which is incomplete. It

@@ -25,6 +25,8 @@ public:
     bool has_runner() const { return runner_.has_value(); }
     const StartLog& start_log() const { return *start_log_; }
 
+    Forecast& forecast() { return forecast_; }
+
     bool is_past_deadline(Milliseconds grace = {}) const;
     /// How long a trial may go on after --seconds.
     void set_grace(Milliseconds grace) { grace_ = grace; }
@@ -40,6 +42,7 @@ private:
     Moment began_ = std::chrono::steady_clock::now();
     Milliseconds grace_ = timing::deadline_grace;
     std::string last_wait_;
+    Forecast forecast_;
     std::mutex notices_mutex_;
     std::vector<std::pair<std::string_view, std::string>> notices_;
     std::size_t shown_notices_ = 0;

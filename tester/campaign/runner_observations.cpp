@@ -62,6 +62,10 @@ void ProcessRunner::learn_from(const Lessons& other) {
         std::max(calibration_.longest_threshold, other.calibration.longest_threshold);
     const Shortcuts& shortcuts = other.shortcuts;
     shortcuts_.futile_waits.insert(shortcuts.futile_waits.begin(), shortcuts.futile_waits.end());
+    for (const auto& [situation, quiet] : shortcuts.quiet_before_recovery) {
+        Milliseconds& longest = shortcuts_.quiet_before_recovery[situation];
+        longest = std::max(longest, quiet);
+    }
     shortcuts_.ignores_sigterm |= shortcuts.ignores_sigterm;
     if (shortcuts.jump_limits > shortcuts_.jump_limits) {
         shortcuts_.jump_limits = shortcuts.jump_limits;

@@ -47,6 +47,7 @@ void ProcessRunner::start_and_check_clock() {
 }
 
 void ProcessRunner::start_all(const Preparation& wanted) {
+    evaluator_->pass_shared_wait();
     stop();
     pool_.restore_names();
     time_.reset();

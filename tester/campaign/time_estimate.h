@@ -2,22 +2,72 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
 
-#include "tester/campaign/campaign.h"
+#include "tester/durations.h"
+#include "tester/history/plan.h"
 
 namespace redeliver::tester {
 
-/// What the baselines have taken on this machine.
+using Seconds = std::chrono::duration<double>;
+
+/// What the trials without faults have taken on this machine.
 struct Pace {
-    /// One start of all services together, and how many they are.
-    std::chrono::duration<double> start{};
-    std::size_t services = 1;
+    /// One start of all processes together, and how many they are.
+    Seconds start{};
+    std::size_t processes = 1;
+    /// The quickest trial.
+    Seconds trial{};
+    /// What a whole horizon adds to it. Only an application waits for one.
+    Seconds horizon{};
     std::uint32_t jobs = 1;
     bool keeps_processes = true;
+    /// Whether a trial that has finished may leave its horizon to a shared wait.
+    bool shares_horizon = true;
+    /// With --restart: a process may exit at any error.
+    bool restarts_at_errors = false;
 };
 
-/// The real time of the single faults of an application, if they find nothing.
-std::chrono::seconds estimate_time(const std::vector<PlannedFault>& faults,
-                                   const Baseline& baseline, const Pace& pace);
+/// The real time that a fault's trial adds to a run, if it finds nothing.
+Seconds cost_of(const PlannedFault& fault, const Pace& pace);
+Seconds cost_of(const std::vector<PlannedFault>& faults, const Pace& pace);
+
+/// What a run prints before its first fault.
+struct Estimate {
+    std::size_t trials = 0;
+    /// They are a sample, and for later operations of a flow only a guess.
+    bool is_sample = false;
+    bool is_rough = false;
+    Seconds time{};
+    /// An option that would halve the time, and what it gives up. It may be empty.
+    std::string advice = {};
+};
+
+/// The time that is left: the cost of the remaining trials, corrected by what the others have
+/// really taken. The parts of a run are the operations of its flows, or one without a name.
+class Forecast {
+public:
+    void set_total(const std::string& part, Seconds cost) { parts_[part].total = cost; }
+    void set_done(const std::string& part, Seconds cost) { parts_[part].done = cost; }
+    Seconds total() const;
+
+    /// The first fault comes now.
+    void start() { began_ = real_now(); }
+    bool has_started() const { return began_.has_value(); }
+    Seconds left() const { return left_after(real_now() - began_.value_or(real_now())); }
+    Seconds left_after(Seconds elapsed) const;
+
+private:
+    struct Part {
+        Seconds total{};
+        Seconds done{};
+    };
+
+    std::map<std::string, Part> parts_;
+    std::optional<Moment> began_;
+};
 
 }  // namespace redeliver::tester

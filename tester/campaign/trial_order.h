@@ -9,8 +9,10 @@ namespace redeliver::tester {
 
 /// The single faults, in groups that run one after the other.
 struct TrialOrder {
+    /// Only for an application. All operations get these before any gets the others.
+    std::vector<PlannedFault> search;
     std::vector<PlannedFault> first;
-    /// A trial of the first group may cover these.
+    /// A trial of those two groups may cover these.
     std::vector<PlannedFault> deferred;
     /// Each is needed only if its fault alone has made the request fail.
     std::vector<PlannedFault> retries;

@@ -13,19 +13,21 @@ bool Decider::chooses_for_application() {
     const Snapshot::Plan& plan = trial_.plan;
     if (plan.is_start_up && trial_.has_exits) return act(End{End::Kind::started});
     if (waits(timing::together, {}) || awaits_servers()) return true;
+    if (!are_all_asleep()) return act(Wait());
+    // The check takes milliseconds, so it waits until a jump could follow.
     if (!known_.has_baseline && trial_.progress.jumps == 0 && !trial_.has_checked_clock)
         return look({Look::Fact::clock});
-    if (!are_all_asleep()) return act(Wait());
     if (awaits_outage() || awaits_held_request()) return true;
 
     const End end = {plan.is_start_up ? End::Kind::started : End::Kind::settled};
     if (plan.watch_for.count() > 0) return watches_schedule() || act(end);
     if (memory_.later && plan.awaits_later_timers) return awaits_later_timers() || act(end);
     if (plan.is_start_up) {
-        const Milliseconds length = std::max(plan.idle_for, timing::application_start);
+        const Milliseconds length =
+            std::max({plan.idle_for, plan.settles_for, timing::application_start});
         const bool is_watch = plan.idle_for.count() > 0 && !plan.awaits_later_timers;
         return (is_watch ? watches_idle(length)
-                         : skips_quiet_time(length, "the services to settle")) ||
+                         : skips_quiet_time(length, "the services to settle", true)) ||
                awaits_later_timers() || act(end);
     }
     if (plan.only_tries_request) {
@@ -51,7 +53,11 @@ bool Decider::chooses_for_application() {
     if (trial_.faults.pause)
         return skips_quiet_time(length_of_pause(horizon()), "the pause to end") ||
                act(Proceed::resume);
-    if (skips_quiet_time(horizon(), "the services to finish", true)) return true;
+    if (skips_quiet_time(
+            horizon(),
+            plan.only_waits ? "the horizon that finished trials share" : "the services to finish",
+            true))
+        return true;
     if (trial_.has_late_duplicate) return act(Proceed::publish_duplicate);
     return awaits_later_timers() || act(end);
 }
@@ -124,17 +130,22 @@ bool Decider::skips_quiet_time(Milliseconds length, const std::string& what, boo
     }
     // Some job libraries recover their work at every thousandth poll, and not after a certain time.
     constexpr int thorough_jumps = 3600;
-    const int growth = haste == Haste::long_jumps ? 1 : 5;
+    // Seven long jumps go from two seconds to two hours, and the last follows up on the others.
+    const Milliseconds usual = haste == Haste::long_jumps    ? std::min(3 * elapsed, length / 2)
+                               : haste == Haste::fewer_jumps ? elapsed / 2
+                                                             : elapsed / 5;
     const bool awaits_work =
         (trial_.plan.confirms && haste == Haste::none) || haste == Haste::thorough;
     const bool is_thorough = awaits_work && !memory_.later &&
                              length >= model::TimeLimits().horizon && elapsed > length / 2;
-    Milliseconds least = is_thorough ? length / 2 / thorough_jumps : elapsed / growth;
+    Milliseconds least = is_thorough ? length / 2 / thorough_jumps : usual;
     // A service that has seen an error may retry after so many rounds of its loop.
     const int rounds = awaits_work ? 500 : 100;
-    if (may_hurry && haste <= Haste::usual_jumps &&
+    if (may_hurry && haste <= Haste::usual_jumps && !trial_.plan.is_start_up &&
         std::ranges::any_of(trial_.workers, &WorkerView::is_disturbed))
         least = std::min(least, length / rounds);
+    // Each trial has had the short jumps of its first seconds, so only the rounds are left.
+    if (trial_.plan.only_waits) least = length / rounds;
     least = std::max(least, timing::least_jump);
     return jump(least, std::min(length - elapsed, std::max(least, elapsed + timing::margin)), what);
 }

@@ -70,6 +70,9 @@ struct Calibration {
 struct Shortcuts {
     /// Long waits that came to nothing once. Later trials keep them short.
     std::set<std::string> futile_waits = {};
+    /// For each situation of a message: how long trials have waited before a worker recovered it.
+    /// Later trials pass that time in longer jumps.
+    std::map<std::string, Milliseconds> quiet_before_recovery = {};
     bool ignores_sigterm = false;
     /// A worker that does not ask for messages has taken a probe.
     bool has_standby = false;

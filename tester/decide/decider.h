@@ -81,6 +81,7 @@ private:
     std::string place_of(std::uint32_t number);
     bool awaits_horizon(Awaited awaited, const std::string& what,
                         const std::string& situation = {});
+    Milliseconds known_quiet(Milliseconds elapsed) const;
     bool nudges_blocked_workers(Milliseconds elapsed, Milliseconds end);
 
     // schedule.cpp: an application that gets no request.

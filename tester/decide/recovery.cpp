@@ -99,12 +99,34 @@ bool Decider::awaits_horizon(Awaited awaited, const std::string& what,
 
     constexpr int thorough_jumps = 7200;
     const int growth = awaited == Awaited::recovery && !is_looping ? 10 : 5;
-    const Milliseconds least = std::clamp(
-        elapsed < thorough_until ? whole / thorough_jumps : elapsed / growth, timing::least_jump,
-        memory_.shortcuts.longest_jump.value_or(whole + timing::least_jump));
+    const Milliseconds wanted = elapsed < thorough_until
+                                    ? whole / thorough_jumps
+                                    : std::max(elapsed / growth, known_quiet(elapsed));
+    const Milliseconds least =
+        std::clamp(wanted, timing::least_jump,
+                   memory_.shortcuts.longest_jump.value_or(whole + timing::least_jump));
+    stretch.quiet_for.reset();
+    if (awaited == Awaited::recovery && elapsed < half) stretch.quiet_for = elapsed;
     const Milliseconds goal = elapsed < half ? half : elapsed < whole ? whole : end;
     // Even with no timer in sight it takes several jumps, in case one was missed.
     return jump(least, std::min(goal - elapsed, std::max(least, elapsed + timing::margin)), what);
+}
+
+/// Trials share what they have waited for. If a lock has kept a message for four minutes in one,
+/// the jumps of the next one double until then. A worker that sleeps during its work must be
+/// able to renew its lease, so it gets no such jumps.
+Milliseconds Decider::known_quiet(Milliseconds elapsed) const {
+    const std::string& situation = memory_.stretch.value().situation;
+    const auto& known = memory_.shortcuts.quiet_before_recovery;
+    // A worker that only looks at a message counts as its holder too.
+    const bool may_be_at_work =
+        known_.hold > timing::margin || std::ranges::any_of(trial_.workers, [](const auto& each) {
+            return each.is_served() && each.is_disturbed;
+        });
+    if ((may_be_at_work && !situation.starts_with("dead")) || trial_.plan.confirms ||
+        !known.contains(situation))
+        return {};
+    return std::min(elapsed, known.at(situation) - elapsed);
 }
 
 /// A worker that blocks for ever looks at old messages only when a new one arrives.

@@ -1,5 +1,7 @@
 #include "tester/decide/snapshot.h"
 
+#include <algorithm>
+
 namespace redeliver::tester {
 
 Milliseconds Progress::clock_time(Moment now, bool has_clock) const {
@@ -32,6 +34,10 @@ void Memory::restart_waits(Recovery result) {
 void Memory::end_stretch(Recovery result) {
     if (stretch && stretch->earlier == Recovery::unknown)
         recoveries.emplace_back(stretch->situation, result);
+    if (stretch && stretch->quiet_for) {
+        Milliseconds& longest = shortcuts.quiet_before_recovery[stretch->situation];
+        longest = std::max(longest, *stretch->quiet_for);
+    }
     stretch.reset();
 }
 

@@ -127,10 +127,18 @@ struct ActiveFaults {
 /// What came of waiting thoroughly for a message to be recovered from a place.
 enum class Recovery : std::uint8_t { unknown, pending, futile, fruitful };
 
-/// What becomes of the rest of the horizon, once an application has reached the baseline's state.
-/// With `usual_jumps`, a confirmation that lacks no work goes on like any other trial.
-/// With `thorough`, any trial gets the short jumps of a confirmation.
-enum class Haste : std::uint8_t { thorough, none, usual_jumps, long_jumps, end };
+/// How the rest of an application's horizon passes.
+enum class Haste : std::uint8_t {
+    /// Any trial gets the short jumps of a confirmation.
+    thorough,
+    none,
+    /// A confirmation that lacks no work goes on like any other trial.
+    usual_jumps,
+    /// Each jump adds half of the time so far, and with `long_jumps` three times as much.
+    fewer_jumps,
+    long_jumps,
+    end
+};
 
 /// A timer that a service has set for longer than `timing::long_timer`.
 struct LongTimer {
@@ -153,6 +161,9 @@ struct Memory {
         /// How far the servers' clocks have gone beyond the workers', once that has been decided.
         std::optional<Milliseconds> server_lead = {};
         std::uint32_t nudges = 0;
+        /// For `Shortcuts::quiet_before_recovery`: how long it had lasted before its last jump.
+        /// Nothing once it has lasted for half of the horizon.
+        std::optional<Milliseconds> quiet_for = {};
     };
     /// The same with even jumps, for the timers in the members of consumer groups.
     struct GroupWait {
@@ -273,9 +284,11 @@ struct Snapshot {
         bool is_application = false;
         bool awaits_later_timers = false;
         bool only_tries_request = false;
+        bool only_waits = false;
         /// The job may end without a record that it has failed.
         bool may_drop_job = false;
         /// See `Staging`.
+        Milliseconds settles_for{0};
         Milliseconds watch_for{0};
         std::optional<Milliseconds> watch_jump = {};
     };

@@ -158,6 +158,10 @@ void EffectCounter::check_total(const Record& baseline) const {
 
 std::string EffectCounter::count(Record& record, const std::function<void()>& attend) {
     run_command(attend);
+    return count_again(record);
+}
+
+std::string EffectCounter::count_again(Record& record) {
     if (total_) return count_total(record);
     if (!command_ && !pattern_) {
         const Tallies tallies = tally_places();

@@ -43,6 +43,8 @@ public:
     /// Fills in the record's effects and their order. `attend` is called while a command runs.
     /// Returns why the count cannot be trusted, or nothing.
     std::string count(Record& record, const std::function<void()>& attend);
+    /// The same with what the command printed last.
+    std::string count_again(Record& record);
     /// Whether counting after every step would disturb the trial.
     bool is_slow() const { return is_slow_; }
     bool runs_a_command() const { return command_.has_value(); }

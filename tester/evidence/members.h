@@ -55,6 +55,8 @@ void members(Of<TrialPlan> /*type*/, auto& io, auto& it) {
     io("workers", it.workers);
     io("is_single", it.is_single);
     io("is_probe", it.is_probe);
+    io("only_waits", it.only_waits);
+    io("keeps_horizon", it.keeps_horizon);
     io("awaits_later_timers", it.awaits_later_timers);
     io("is_slow", it.is_slow);
     io("serial_order", it.serial_order);
@@ -304,6 +306,9 @@ void members(Of<Observation> /*type*/, auto& io, auto& it) {
     io("has_disturbed_process", it.has_disturbed_process);
     io("alive", it.alive);
     io("has_stopped_replica", it.has_stopped_replica);
+    io("is_hurried", it.is_hurried);
+    io("is_cut_short", it.is_cut_short);
+    io("earlier", it.earlier);
 }
 
 void members(Of<ApplicationFacts> /*type*/, auto& io, auto& it) {
@@ -420,10 +425,10 @@ void members(Of<StoredRun> /*type*/, auto& io, auto& it) {
 template <class Enum>
 inline constexpr auto words = nullptr;
 template <>
-inline constexpr auto words<Purpose> =
-    std::array{"planned",      "idle",         "baseline", "late_idle", "late_baseline", "probe",
-               "control",      "sample",       "repeat",   "fresh",     "two_replicas",  "longer",
-               "kept_control", "continuation", "schedule", "part"};
+inline constexpr auto words<Purpose> = std::array{
+    "planned",      "idle",         "baseline", "late_idle", "late_baseline", "probe",
+    "control",      "sample",       "repeat",   "fresh",     "two_replicas",  "longer",
+    "kept_control", "continuation", "schedule", "part",      "shared_wait",   "own_horizon"};
 template <>
 inline constexpr auto words<Rival> =
     std::array{"same_key", "other_key", "next_request", "other_operation"};

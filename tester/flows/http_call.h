@@ -26,6 +26,8 @@ struct HttpCall {
     std::shared_ptr<const model::http::Reply> reply = {};
     /// Some server's data has changed before the next request.
     bool has_changed_data = false;
+    /// How many requests of the services have done so.
+    std::size_t changes = 0;
 
     /// 0 if it got no reply.
     std::uint32_t status() const { return reply ? reply->status : 0; }

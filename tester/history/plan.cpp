@@ -28,6 +28,12 @@ bool has_single_message(const TrialPlan& plan) {
            });
 }
 
+bool ends_process(const PlannedFault& fault) {
+    constexpr std::array others = {Fault::killed_twice, Fault::child_killed, Fault::terminated,
+                                   Fault::deployment};
+    return kills(fault.injected()) || std::ranges::count(others, fault.fault) > 0;
+}
+
 bool strikes_at_start(const TrialPlan& plan) {
     return std::ranges::any_of(faults_of(plan), [](const PlannedFault& each) {
         return each.at.message == 0 && is_request(each.at);

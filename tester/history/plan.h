@@ -99,6 +99,8 @@ struct Staging {
     /// For `backlog`: the request that takes the jobs, and how often one job has the fault's step.
     std::string fetch = {};
     std::uint32_t steps_per_job = 0;
+    /// Without a message: how long the services get, if that is more than after a start.
+    std::chrono::milliseconds settles_for{0};
 
     friend bool operator==(const Staging&, const Staging&) = default;
 };
@@ -121,6 +123,10 @@ struct TrialPlan {
     bool is_probe = false;
     /// It ends with the --request command, to see early whether that succeeds.
     bool only_tries_request = false;
+    /// It sends no request, and lets the horizon pass that earlier trials share.
+    bool only_waits = false;
+    /// It shares no part of its horizon.
+    bool keeps_horizon = false;
     /// Publishes nothing, and watches the workers for this long.
     std::chrono::milliseconds idle_for{0};
     /// In an application, time goes on after the horizon or `idle_for`, until each long timer that
@@ -150,6 +156,8 @@ struct TrialPlan {
 /// Whether the plan asks for a single message, or has a fault that needs one.
 bool has_single_message(const TrialPlan& plan);
 
+/// Whether a process ends because the fault says so.
+bool ends_process(const PlannedFault& fault);
 /// Whether a fault is planned for a request of the start-up.
 bool strikes_at_start(const TrialPlan& plan);
 /// Whether a fault leaves it to `auto.offset.reset` where a consumer starts.

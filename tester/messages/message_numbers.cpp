@@ -45,8 +45,19 @@ void MessageNumbers::start_after(std::string_view effects, const MessageTemplate
 
 void MessageNumbers::avoid(std::string_view text) {
     constexpr std::uint64_t reach = 100'000;
-    for (const std::uint64_t number : message_.numbers_in(text))
+    for (const std::uint64_t number : message_.numbers_in(text)) {
         if (number >= next_ && number < next_ + reach) avoided_.insert(number);
+        has_seen_watched_ |= watched_.contains(number);
+    }
+}
+
+void MessageNumbers::watch(std::string_view key) {
+    for (const std::uint64_t number : message_.numbers_in(key)) watched_.insert(number);
+}
+
+bool MessageNumbers::end_watch() {
+    watched_.clear();
+    return std::exchange(has_seen_watched_, false);
 }
 
 std::uint64_t MessageNumbers::reserve(std::uint32_t count) {

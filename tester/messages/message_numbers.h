@@ -24,6 +24,11 @@ public:
     /// Skips the numbers of whatever already looks like a key in this text, such as `COUNT 1`.
     void avoid(std::string_view text);
 
+    /// From now on, `avoid` also notices the numbers in this key.
+    void watch(std::string_view key);
+    /// Returns whether any text has had one of them.
+    bool end_watch();
+
     /// Returns the first of `count` consecutive numbers.
     std::uint64_t reserve(std::uint32_t count);
     /// No message has had this number or a higher one, in this run or an earlier one.
@@ -40,6 +45,8 @@ private:
     Descriptor working_folder_;
     std::uint64_t next_ = 1;
     std::set<std::uint64_t> avoided_;
+    std::set<std::uint64_t> watched_;
+    bool has_seen_watched_ = false;
 };
 
 }  // namespace redeliver::tester

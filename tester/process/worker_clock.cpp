@@ -268,6 +268,13 @@ std::vector<WorkerClock::Duration> WorkerClock::deadlines_longer_than(Duration l
     return all;
 }
 
+bool WorkerClock::has_client_with_timer() const {
+    return !go_clocks_.empty() ||
+           std::ranges::any_of(used_waits(page_), [](const ClockPage::Wait& wait) {
+               return wait.thread != 0 && wait.has_connected && !has_ended(wait.thread);
+           });
+}
+
 bool WorkerClock::has_due_wait() const {
     return std::ranges::any_of(used_waits(page_),
                                [now = monotonic_time().count()](const ClockPage::Wait& wait) {

@@ -78,6 +78,8 @@ public:
     bool has_due_wait() const;
     /// Forgets deadlines that have passed. Call it when their threads must be gone.
     void forget_overdue();
+    /// Whether a process that has opened a connection may wait for a timer.
+    bool has_client_with_timer() const;
 
 private:
     /// As the worker reads it.

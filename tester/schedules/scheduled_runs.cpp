@@ -47,6 +47,11 @@ ScheduledRuns::ScheduledRuns(const Record& watch, const TrialWrites& writes,
     for (const std::string& kind : between) own_writes_.erase(kind);
 }
 
+std::optional<Milliseconds> ScheduledRuns::longest_period() const {
+    if (jobs_.empty() || !have_recurred_) return {};
+    return std::ranges::max(jobs_, {}, &Job::period).period;
+}
+
 void ScheduledRuns::add_spans(const Series& series) {
     const Milliseconds margin =
         std::min(timing::around_run, series.period.value_or(timing::far_future) / 4);

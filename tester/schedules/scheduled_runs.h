@@ -17,6 +17,9 @@ public:
     /// Whether each job has come again, even if it then found nothing to do.
     bool have_recurred() const { return have_recurred_; }
 
+    /// Nothing unless each job has recurred.
+    std::optional<Milliseconds> longest_period() const;
+
     /// A trial has the first run of each job, and time to recover. It ends between two runs.
     Staging staging(Milliseconds horizon) const;
     /// Lets the requests of the runs become steps.

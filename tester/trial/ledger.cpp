@@ -174,10 +174,12 @@ void Ledger::count_effects(const std::function<void()>& meanwhile) {
     if (trial_.setup.compares_data()) return;
     Record& record = trial_.record;
     const Effects before = record.effects;
-    const std::string problem = trial_.effects.count(record, [&] {
+    const auto attend = [&] {
         trial_.attend("the --effects command");
         if (meanwhile) meanwhile();
-    });
+    };
+    const std::string problem = query_results_.may_reuse() ? trial_.effects.count_again(record)
+                                                           : trial_.effects.count(record, attend);
     if (!problem.empty() && meanwhile && record.effects.size() < with_role(Role::expected).size())
         trial_.give_up(problem);
     // No producer can avoid sending again what was not acknowledged.

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "tester/trial/query_results.h"
 #include "tester/trial/timeline.h"
 
 namespace redeliver::tester {
@@ -62,6 +63,7 @@ public:
 
     /// `meanwhile` is called while a command counts. Without it, a count that fails is ignored.
     void count_effects(const std::function<void()>& meanwhile = {});
+    QueryResults& query_results() { return query_results_; }
     /// Effects that only a command or the output shows are counted now and then. These two count
     /// them where that decides a delay: before a step that follows a jump, and when a message has
     /// become older than --within.
@@ -81,6 +83,7 @@ private:
     std::optional<std::chrono::microseconds> published_at(std::uint32_t message) const;
 
     TrialState& trial_;
+    QueryResults query_results_{trial_};
     Timeline& timeline_;
     MessageTracker tracker_;
     std::vector<Entry> entries_;

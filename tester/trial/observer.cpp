@@ -30,7 +30,9 @@ Snapshot Observer::take(std::optional<std::string> busy_with) {
                  .is_application = trial_.setup.is_application(),
                  .awaits_later_timers = trial_.plan.awaits_later_timers,
                  .only_tries_request = trial_.plan.only_tries_request,
+                 .only_waits = trial_.plan.only_waits,
                  .may_drop_job = trial_.plan.has(Fault::always_fails),
+                 .settles_for = trial_.plan.staging.settles_for,
                  .watch_for = trial_.plan.staging.watch_for,
                  .watch_jump = trial_.plan.staging.watch_jump},
         .progress = progress,
@@ -221,7 +223,8 @@ std::optional<Snapshot> Observer::take_last(const Messages& left) {
     // Readers that have finished everything without a jump have just been counted.
     const bool has_members = std::ranges::any_of(
         trial_.pool.workers(), [](const Worker& worker) { return worker.style.has_groups; });
-    if (!left.empty() || progress.jumps > 0 || has_members) count_while_serving();
+    if (from_.ledger.query_results().forget() || !left.empty() || progress.jumps > 0 || has_members)
+        count_while_serving();
     if (trial_.is_over || progress.moved != moved) return {};
     Snapshot snapshot = take();
     snapshot.backlog = backlog();

@@ -26,7 +26,7 @@ void Publisher::publish_first_round() {
 void Publisher::publish(const Messages& messages) {
     sim::ensure(!command_, "only one --publish command runs at a time");
     trial_.progress.moved = trial_.now();
-    if (trial_.plan.staging.watch_for.count() > 0)
+    if (trial_.plan.staging.watch_for.count() > 0 || trial_.plan.only_waits)
         ledger_.at(1).is_published = true;
     else if (trial_.setup.has_request())
         caller_.begin();

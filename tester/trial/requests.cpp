@@ -346,8 +346,9 @@ void Requests::note_write_without_step(ConnectionId id, const Worker& worker) {
 }
 
 void Requests::note_other_writes(ConnectionId id) {
-    if (trial_.setup.is_application() || !ledger_.has_messages()) return;
     const Gate::Connection& connection = trial_.gate.at(id);
+    ledger_.query_results().note(connection);
+    if (trial_.setup.is_application() || !ledger_.has_messages()) return;
     const Exchange& exchange = exchanges_.at(id);
     // What comes between two jumps of the clock, and names no message, comes from a timer.
     const bool is_background =

@@ -45,7 +45,7 @@ Record Trial::run() try {
         state_.attend(state_.waiting_for);
         serve();
         heartbeats_.note_missed();
-        if (!state_.calibration.has_baseline) state_.pool.find_other_servers(true);
+        if (!state_.calibration.has_baseline) state_.pool.watch_sockets();
         if (auto decision = next_decision()) {
             state_.memory = std::move(decision->memory);
             if (!decision->reason.empty()) state_.waiting_for = decision->reason;
@@ -98,7 +98,7 @@ void Trial::finish() {
         record.ending == Record::Ending::settled)
         state_.gate.expect_whole_requests();
     ledger_.check_other_writes();
-    state_.shortcuts = state_.memory.shortcuts;
+    state_.keep_shortcuts();
     state_.has_marked_workers |= state_.may_workers_be_busy();
     state_.record_times();
     record.later_timers = timekeeper_.later_timers();

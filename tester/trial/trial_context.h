@@ -108,6 +108,8 @@ struct TrialContext {
     bool may_add_replicas = true;
     /// Some kind of fault that is chosen can be injected at the schedule.
     bool tests_schedule = true;
+    /// The processes are kept until the horizon that trials share has passed.
+    bool may_share_wait = true;
     /// With flows: the requests that their last runs have left to send.
     const std::map<Call, HttpCall>* prepared_calls = nullptr;
     /// Null unless the writes of this trial are compared.

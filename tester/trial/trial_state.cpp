@@ -47,6 +47,11 @@ void TrialState::record_times() {
     record.lasted = time() - record.skipped;
 }
 
+void TrialState::keep_shortcuts() {
+    memory.end_stretch();
+    shortcuts = memory.shortcuts;
+}
+
 bool TrialState::may_workers_be_busy() const {
     // What is pending in a stream is removed between trials, and no worker gets it again.
     const auto may_keep_messages = [](const Worker& worker) {

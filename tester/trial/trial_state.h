@@ -53,7 +53,9 @@ struct TrialState : TrialContext {
 
     Moment now() const { return shared_time.now(); }
     bool is_start_up() const { return message_count == 0; }
-    bool is_baseline() const { return !plan.fault && plan.clock == Clock::stands; }
+    bool is_baseline() const {
+        return !plan.fault && plan.clock == Clock::stands && !plan.only_waits;
+    }
     const model::DeliveryStyle& entry_style() const { return servers.style_of(servers.entry()); }
     model::Server& broker_of(const Worker& worker) const { return servers.at(worker.broker); }
     Elapsed quiet() const { return now() - progress.moved; }
@@ -70,6 +72,8 @@ struct TrialState : TrialContext {
     void forget_last_trial();
     /// When the trial is over: puts its times on the workers' clock into the record.
     void record_times();
+    /// When the trial is over: passes on what saves later trials time.
+    void keep_shortcuts();
     /// When the trial is over: whether a worker may still be busy with a message that was left.
     bool may_workers_be_busy() const;
 

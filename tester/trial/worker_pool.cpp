@@ -297,6 +297,14 @@ void WorkerPool::check_waits() {
     }
 }
 
+void WorkerPool::watch_sockets() {
+    constexpr int share = 20;
+    const Moment began = real_now();
+    const bool is_due = began >= next_socket_watch_;
+    find_other_servers(is_due);
+    if (is_due) next_socket_watch_ = began + share * (real_now() - began);
+}
+
 void WorkerPool::find_other_servers(bool looks_at_sockets) {
     for (Worker& worker : workers_)
         if (worker.child) find_other_servers(worker, looks_at_sockets);

@@ -180,6 +180,8 @@ public:
     /// Looks for servers that the workers use besides redeliver's. Only the preloaded library sees
     /// every connection. Without it, a connection must be open at a call with `looks_at_sockets`.
     void find_other_servers(bool looks_at_sockets);
+    /// The same with a look at the sockets, as often as a twentieth of the time allows.
+    void watch_sockets();
     /// `127.0.0.1:25`, or the path of a Unix socket.
     const std::set<std::string>& other_servers() const { return other_servers_; }
 
@@ -214,6 +216,7 @@ private:
     bool has_checked_reach_ = false;
     bool prefers_last_replica_ = false;
     bool logs_stacks_ = false;
+    Moment next_socket_watch_{};
 };
 
 }  // namespace redeliver::tester

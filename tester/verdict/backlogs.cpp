@@ -46,7 +46,7 @@ void drop_violations(Record& record, Rule rule, const std::string& what) {
 
 }  // namespace
 
-bool Verdicts::excuse_by_parts(const Observation& trial, Record& record) const {
+bool Verdicts::excuse_by_parts(const Observation& trial, Kind verdict, Record& record) const {
     PlannedFault backlog = trial.plan.fault.value();
     if (!backlog.cause || !record.application.value().writes || judge(record, {{1, 1}}).empty())
         return false;
@@ -54,8 +54,8 @@ bool Verdicts::excuse_by_parts(const Observation& trial, Record& record) const {
 
     // 1. The fault does as much harm to a single job. It also explains the other job if it stops
     // the service.
-    const Record alone =
-        conclude(require({Purpose::part, trial.id, 0, {.fault = PlannedFault{backlog.at, kind}}}));
+    const Record alone = conclude(
+        require({Purpose::part, trial.id, 0, {.fault = PlannedFault{backlog.at, kind}}}), verdict);
     if (alone.was_struck && alone.ending != Record::Ending::undecided) {
         Harm own = harm_in(alone, references_);
         const bool is_no_worse =

@@ -44,7 +44,11 @@ enum class Purpose : std::uint8_t {
     /// Without a request or a fault, to see which work recurs.
     schedule,
     /// A part of a `backlog`: the job's fault alone, or the waiting jobs alone.
-    part
+    part,
+    /// Without a request: the horizon that earlier trials in the same processes share.
+    shared_wait,
+    /// The same fault with a horizon of its own, because the shared one has not stayed quiet.
+    own_horizon
 };
 
 /// A trial that a verdict needs.
@@ -70,6 +74,12 @@ struct Observation : TrialRequest {
     /// that it could not stand in for a silent one.
     std::vector<DeafWorker> alive = {};
     bool has_stopped_replica = false;
+    /// It has left a part of its wait to a `shared_wait`.
+    bool is_hurried = false;
+    /// It has ended before its horizon.
+    bool is_cut_short = false;
+    /// For a `shared_wait` that has stayed quiet: the trials since the first that was hurried.
+    std::vector<TrialId> earlier = {};
     TrialId id = 0;
 
     const ApplicationResult& result() const { return record.application.value(); }

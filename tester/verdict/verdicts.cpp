@@ -10,22 +10,46 @@
 
 namespace redeliver::tester {
 
-Verdict Verdicts::of(TrialId trial) const try {
-    Record record = conclude(evidence_.at(trial));
+Verdict Verdicts::of(TrialId trial, Kind kind) const try {
+    Record record = conclude(evidence_.at(trial), kind);
     record.application.value().trial = trial;
     return record;
 } catch (const Missing& missing) {
     return missing.request;
 }
 
-Record Verdicts::conclude(const Observation& trial) const {
+bool Verdicts::lacks_horizon(TrialId trial) const {
+    return evidence_.at(trial).is_hurried && !has_shared_quiet_wait(evidence_.at(trial)) &&
+           evidence_.find(Purpose::own_horizon, trial) == nullptr;
+}
+
+/// An ending that a confirmation does not bring back may be the late work of an earlier trial.
+bool Verdicts::has_shared_quiet_wait(const Observation& trial) const {
+    update_caches();
+    const auto may_have_its_work = [&](TrialId other) {
+        if (other <= trial.id || !evidence_.at(other).plan.fault) return false;
+        const Ending& ending = ending_of(evidence_.at(other));
+        return !ending.rows.empty() && has_failed_to_recur(ending);
+    };
+    return std::ranges::any_of(evidence_.with(Purpose::shared_wait), [&](const Observation* wait) {
+        return std::ranges::count(wait->earlier, trial.id) > 0 &&
+               std::ranges::none_of(wait->earlier, may_have_its_work);
+    });
+}
+
+Record Verdicts::conclude(const Observation& trial, Kind kind) const {
+    if (kind == Kind::final && trial.is_hurried && !has_shared_quiet_wait(trial)) {
+        TrialPlan plan = trial.plan;
+        plan.keeps_horizon = true;
+        return conclude(require({Purpose::own_horizon, trial.id, 0, plan}), kind);
+    }
     Record record = assessed(trial);
     if (trial.is_undecided() || !trial.plan.fault || strikes_at_start(trial.plan)) return record;
     const auto in_fresh_processes = [&] {
         // They have the baseline's time.
         TrialPlan plan = trial.plan;
         plan.processes = Processes::fresh;
-        return conclude(require({Purpose::fresh, trial.id, 0, plan}));
+        return conclude(require({Purpose::fresh, trial.id, 0, plan}), kind);
     };
     if (!record.was_struck) {
         // A shop that postpones orders at night never comes to the step of the fault.
@@ -47,13 +71,13 @@ Record Verdicts::conclude(const Observation& trial) const {
     check_deafness(trial, record);
     require_orders(record);
     if (record.ending == Record::Ending::undecided) return record;
-    if (trial.plan.has(Fault::backlog) && excuse_by_parts(trial, record)) return record;
+    if (trial.plan.has(Fault::backlog) && excuse_by_parts(trial, kind, record)) return record;
     TrialPlan plan = trial.plan;
     if (needs_two_replicas(plan, record)) {
         plan.replicated = plan.fault.value().at.service;
         const Observation& doubled = require({Purpose::two_replicas, trial.id, 0, plan});
         if (!assessed(doubled).was_struck) return record;
-        Record both = conclude(doubled);
+        Record both = conclude(doubled, kind);
         both.application.value().assumptions.merge(record.application.value().assumptions);
         return both;
     }

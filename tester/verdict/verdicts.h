@@ -17,7 +17,11 @@ class Verdicts {
 public:
     Verdicts(const Evidence& evidence, const Setup& setup) : evidence_(evidence), setup_(setup) {}
 
-    Verdict of(TrialId trial) const;
+    /// A provisional verdict takes it that the horizon which the trial shares will stay quiet.
+    enum class Kind : std::uint8_t { final, provisional };
+    Verdict of(TrialId trial, Kind kind = Kind::final) const;
+    /// Whether it has only a provisional verdict.
+    bool lacks_horizon(TrialId trial) const;
     /// See `assess`.
     Record assessed(const TrialPlan& plan, const Record& record) const;
 
@@ -45,7 +49,8 @@ private:
     const Ending& ending_of(const Observation& trial) const;
     /// The trials with this ending that have asked for a trial with this purpose.
     std::vector<const Observation*> peers(const Ending& ending, Purpose purpose) const;
-    Record conclude(const Observation& trial) const;
+    Record conclude(const Observation& trial, Kind kind) const;
+    bool has_shared_quiet_wait(const Observation& trial) const;
     void require_orders(Record& record) const;
     void excuse_schedule_of_request(ApplicationResult& result) const;
     bool needs_two_replicas(const TrialPlan& plan, const Record& record) const;
@@ -66,7 +71,7 @@ private:
     // backlogs.cpp
     /// Returns whether a part of the backlog alone explains its ending. The record then has no
     /// violation.
-    bool excuse_by_parts(const Observation& trial, Record& record) const;
+    bool excuse_by_parts(const Observation& trial, Kind verdict, Record& record) const;
 
     // later_timers.cpp
     void await_later_timers(const Observation& trial, Record& record) const;

@@ -38,6 +38,7 @@ add_layer_tests(tester
         redis_protocol_test.cpp
         row_pairs_test.cpp
         causes_test.cpp
+        time_estimate_test.cpp
         trial_groups_test.cpp
         schedules_test.cpp
         serial_orders_test.cpp

@@ -81,15 +81,15 @@ TEST(EffectPlan, ReadsFillThePlanAndNoMore) {
     EXPECT_THAT(sampled(Fault::request_lost, reads, {Fault::request_lost}), testing::SizeIs(150));
 }
 
-TEST(EffectPlan, AnOverlapAndARetryAreAmongTheFirstTrials) {
+TEST(EffectPlan, TheSearchHasOneOverlapAndOneRetryBetweenItsErrorsAndKills) {
     const Record record = baseline_of(order());
     Names kinds;
     for (const PlannedFault& each :
-         EffectPlan(record, record, record)
-             .most_telling(plan_singles(record, every_fault(), {{1, 1}})))
+         EffectPlan(record, record, record).search(plan_singles(record, every_fault(), {{1, 1}})))
         kinds.emplace_back(each.fault.name);
-    EXPECT_THAT(kinds,
-                ElementsAre("requests overlap", "killed before", "answer lost", "request retried"));
+    EXPECT_THAT(kinds, ElementsAre("killed before", "answer lost", "request retried",
+                                   "request lost", "request lost", "requests overlap",
+                                   "killed before", "killed after", "killed after"));
 }
 
 TEST(EffectPlan, AnOlderWorkerFileHasAllSteps) {

@@ -42,14 +42,14 @@ class Essentials(WithReview):
 
 
 class Flows(WithReview):
-    def test_right_api_passes_with_two_starts_for_all_baselines(self):
+    def test_right_api_passes_with_one_start_for_the_baselines_of_each_operation(self):
         idle = ("--service", "idle: sleep 9999999")
         output = self.gives(
             0, ["no flow has reached: the service idle"], *api(), *idle, *flow("", "/paid"), "--json"
         )
         self.assertEqual(outcomes(output), {OPEN: "passed", PAY: "passed"})
         starts = json.loads(output[output.index("{\n") :])["service_starts"]
-        self.assertEqual(sum(each["count"] for each in starts if each["service"] == "idle"), 2)
+        self.assertEqual(sum(each["count"] for each in starts if each["service"] == "idle"), 1 + 2)
 
     def test_shards_split_the_operations(self):
         self.gives(1, [], *api("wrong"), *BOTH, "--shard", "1/2")
@@ -69,7 +69,7 @@ class Flows(WithReview):
     def test_limits(self):
         self.gives(64, ["more than 1000 requests"], *api(), "--flow", "curl -s 'localhost:5000/[1-1100]'")
         self.gives(64, ["sends no HTTP/1 request"], *api(), "--flow", "true")
-        self.gives(64, [f"expected one of: {OPEN}"], *api(), *flow(""), "--operation", "PUT *")
+        self.gives(64, [f"expected one of: POST /login, {OPEN}"], *api(), *flow(""), "--operation", "PUT *")
 
 
 class Shop(WithReview):
