@@ -347,13 +347,14 @@ std::string baseline_line(const Record& first, const tester::Summary& words, boo
 }
 
 std::string plan_line(const tester::Estimate& estimate, const Look& look) {
+    const bool needs_advice = estimate.time >= std::chrono::minutes(1) && !estimate.advice.empty();
     return labelled(
         "plan",
-        fmt::format("{}{}{}, about {} if they find nothing{}{}", estimate.is_rough ? "about " : "",
+        fmt::format("{}{}{}, about {} if they find nothing{}", estimate.is_rough ? "about " : "",
                     counted(estimate.trials, "trial"),
                     estimate.is_sample ? " around the effects" : "",
                     tester::time_text(std::chrono::ceil<std::chrono::seconds>(estimate.time)),
-                    estimate.advice.empty() ? "" : "; ", estimate.advice),
+                    needs_advice ? "; " + estimate.advice : ""),
         look);
 }
 

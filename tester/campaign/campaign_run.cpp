@@ -68,6 +68,9 @@ void CampaignRun::make_result() {
     // An exception may have left them in the middle of a trial.
     if (is_stopped_ && is_of_operation()) context_.runner().stop();
     if (!is_proved_) {
+        if (summary_.stopped.empty())
+            summary_.stopped = context_.is_past_deadline() ? "--seconds ran out"
+                                                           : "the run stopped after its search";
         phases_.value().give_up();
         confirmed_.add_to(campaign_.findings);
     }
@@ -107,8 +110,7 @@ void CampaignRun::on_planned(const std::vector<PlannedFault>& singles, const Tri
             forecast.set_total(operation, cost_of_operation(faults, pace));
         }
         estimate.time = forecast.total();
-        estimate.advice =
-            advice_for(estimate.time, singles, pace, options_.setup, campaign_.baseline);
+        estimate.advice = advice_for(singles, pace, options_.setup, campaign_.baseline);
         listener_.on_estimate(estimate);
         forecast.start();
     }

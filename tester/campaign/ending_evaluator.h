@@ -152,6 +152,8 @@ private:
         int jumps = 0;
         bool is_finished = false;
         bool needs_polls = false;
+        /// A confirmation has repeated a write, which no later jump can have caused.
+        bool has_recurred = false;
         Haste haste = Haste::none;
     };
     /// What is known about an operation while another one has its turn.
@@ -257,6 +259,7 @@ private:
     bool is_at_goal(const TrialPlan& plan, const Record& record) const;
     /// Whether a fault has come, and has kept none of the baseline's steps and writes away.
     bool has_done_all_work(const Record& record) const;
+    bool has_repeated_write(const Record& record) const;
     /// Whether a job waits in a library that only many polls bring to recover it.
     bool needs_many_polls(const Record& record) const;
     Record run_with_haste(const TrialPlan& plan, const Loop& loop);

@@ -165,6 +165,14 @@ bool EndingEvaluator::has_done_all_work(const Record& record) const {
            !compare(*known, recorder_.so_far(record), {}).lacks_writes;
 }
 
+bool EndingEvaluator::has_repeated_write(const Record& record) const {
+    if (const std::scoped_lock lock(shared_->mutex);
+        !shared_->verdicts.references().has_baseline_order(record.application.value()))
+        return false;
+    return std::ranges::count(compare(*reference(), recorder_.so_far(record), {}).differences,
+                              TableDifference::Kind::repeated, &TableDifference::kind) > 0;
+}
+
 bool EndingEvaluator::needs_many_polls(const Record& record) const {
     const References::Pointer known = reference();
     if (!known || !record.was_struck) return false;
@@ -186,6 +194,7 @@ void EndingEvaluator::look_again(const TrialPlan& plan, const Record& record, Ou
         outlook.is_finished = !has_pending_work() && has_caught_up_(record);
     else
         outlook.is_finished = is_at_goal(plan, record);
+    outlook.has_recurred = plan.confirms && outlook.is_finished && has_repeated_write(record);
     std::string state = may_hurry(plan) ? state_of(plan, record) : "";
     if (!has_worked && state == outlook.state && outlook.jumps > 0) return;
     note_stay(std::exchange(outlook.state, std::move(state)), outlook.stayed);
@@ -196,6 +205,7 @@ void EndingEvaluator::look_again(const TrialPlan& plan, const Record& record, Ou
 Haste EndingEvaluator::choose_haste(const TrialPlan& plan, const Outlook& outlook) const {
     constexpr int enough_jumps = 24;
     if (outlook.needs_polls) return Haste::thorough;
+    if (outlook.has_recurred) return Haste::fewer_jumps;
     if (plan.confirms) {
         // Thousands of polls are for a job library that redeliver does not know.
         const References::Pointer known = reference();

@@ -62,9 +62,8 @@ Seconds cost_of_operation(const std::vector<PlannedFault>& faults, const Pace& p
     return pace.start + baselines * pace.trial + cost_of(faults, pace);
 }
 
-std::string advice_for(Seconds time, const std::vector<PlannedFault>& singles, const Pace& pace,
+std::string advice_for(const std::vector<PlannedFault>& singles, const Pace& pace,
                        const Setup& setup, const Baseline& baseline) {
-    if (time < std::chrono::minutes(1)) return {};
     const auto halves = [&](const std::vector<PlannedFault>& faults, const Pace& other) {
         return 2 * cost_of(faults, other) <= cost_of(singles, pace);
     };

@@ -19,7 +19,7 @@ std::vector<PlannedFault> likely_faults(const Record& first, const CampaignPlan&
 Seconds cost_of_operation(const std::vector<PlannedFault>& faults, const Pace& pace);
 
 /// For `Estimate::advice`.
-std::string advice_for(Seconds time, const std::vector<PlannedFault>& singles, const Pace& pace,
+std::string advice_for(const std::vector<PlannedFault>& singles, const Pace& pace,
                        const Setup& setup, const Baseline& baseline);
 
 }  // namespace redeliver::tester

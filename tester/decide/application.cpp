@@ -141,8 +141,8 @@ bool Decider::skips_quiet_time(Milliseconds length, const std::string& what, boo
     Milliseconds least = is_thorough ? length / 2 / thorough_jumps : usual;
     // A service that has seen an error may retry after so many rounds of its loop.
     const int rounds = awaits_work ? 500 : 100;
-    if (may_hurry && haste <= Haste::usual_jumps && !trial_.plan.is_start_up &&
-        std::ranges::any_of(trial_.workers, &WorkerView::is_disturbed))
+    if (may_hurry && (haste <= Haste::usual_jumps || trial_.plan.confirms) &&
+        !trial_.plan.is_start_up && std::ranges::any_of(trial_.workers, &WorkerView::is_disturbed))
         least = std::min(least, length / rounds);
     // Each trial has had the short jumps of its first seconds, so only the rounds are left.
     if (trial_.plan.only_waits) least = length / rounds;

@@ -94,7 +94,8 @@ bool Decider::awaits_servers() {
             return act(faults.pause ? Proceed::resume : Proceed::release_request);
         }
         if (running <= limit)
-            return act(Wait(), fmt::format("{} to answer {}", request->server, request->request));
+            return act(Wait(), fmt::format("{} to answer{}{}", request->server,
+                                           request->request.empty() ? "" : " ", request->request));
         return give_up(
             fmt::format("{} did not answer {} within {} s: if it needs longer, raise --patience",
                         request->server, request->request,
