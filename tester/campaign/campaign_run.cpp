@@ -91,7 +91,7 @@ void CampaignRun::make_result() {
 }
 
 void CampaignRun::on_planned(const std::vector<PlannedFault>& singles, const TrialOrder& order) {
-    ProcessRunner& runner = context_.runner().alone();
+    const ProcessRunner& runner = context_.runner().alone();
     const Pace pace =
         pace_of(runner, campaign_.baseline, options_, topology_, context_.runner().jobs());
     costs_ = costs_of(singles, order, pace);
