@@ -407,8 +407,10 @@ EffectPlan::Faults EffectPlan::search(const Faults& faults) const {
             take(kills, point.step, Fault::killed_after);
         }
     }
-    for (const Faults* const more : {&errors, &overlaps, &kills})
-        best.insert(best.end(), more->begin(), more->end());
+    // The overlap leads, because its baselines need processes that nothing has harmed.
+    best.insert(best.begin(), overlaps.begin(), overlaps.end());
+    best.insert(best.end(), errors.begin(), errors.end());
+    best.insert(best.end(), kills.begin(), kills.end());
     return best;
 }
 
