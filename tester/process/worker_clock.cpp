@@ -179,8 +179,11 @@ void WorkerClock::postpone_parents(Duration jump, const ThreadWatch& threads) {
             parent != 0)
             lateness_of_children[parent] =
                 std::max(lateness_of_children[parent], end - Duration(wait.deadline));
+    // A child that polls very often is late after every jump, and its parent must still get to run.
+    constexpr int last_postponement = 8;
     for (ClockPage::Wait& wait : used_waits(page_)) {
-        if (wait.process == 0 || wait.is_timer || wait.purpose != ClockPage::Wait::Purpose::poll)
+        if (wait.process == 0 || wait.is_timer || wait.purpose != ClockPage::Wait::Purpose::poll ||
+            wait.postponements >= last_postponement)
             continue;
         const Duration harmless =
             wait.postponements > 0 ? timing::catch_up_jump : timing::harmless_jump;
