@@ -49,6 +49,9 @@ for _, key in ipairs(redis.call('KEYS', '*')) do
     if not kept[key] then redis.call('DEL', key) end
 end)";
 
+/// The odd case tells it from a client's INFO in the output of MONITOR.
+Words count_command() { return {"iNFO", "persistence"}; }
+
 /// Reads a line of MONITOR: `+1700000000.5 [0 lua] "incr" "caf\xc3\xa9"`.
 std::optional<wire::ExecutedCommand> monitored_command(std::string_view line) {
     const std::size_t first_word = line.find("] \"");
@@ -103,7 +106,7 @@ public:
         if (command.ends_with("SUBSCRIBE")) {
             // Each channel gets a confirmation of its own, which arrives like a message.
             link.has_subscribed = true;
-            link.socket.send(wire::encode(words));
+            send(link, words);
             return {};
         }
         return exchange(link, words);
@@ -149,21 +152,30 @@ public:
         return snapshot_of(wire::strings_in(reply), model::redis::to_millis(now_));
     }
 
-    /// A monitor that stayed would also be sent each command of each snapshot.
-    void begin_trace() override { exchange(monitor_.emplace(connect()), {"MONITOR"}); }
+    /// Job libraries poll with scripts, so one monitor serves all scripts in a row.
+    void begin_trace() override {
+        is_tracing_ = true;
+        // A command of the user has its own way to the server.
+        if (monitor_ && monitor_->input.empty() && monitor_->socket.receive().empty()) return;
+        exchange(monitor_.emplace(connect()), {"MONITOR"});
+    }
 
+    /// A count of the changes follows every script anyway, and so it marks the end.
     std::vector<wire::ExecutedCommand> end_trace() override {
-        Link link = std::exchange(monitor_, std::nullopt).value();
+        counted_ = changes();
+        is_tracing_ = false;
         std::vector<wire::ExecutedCommand> commands;
-        for (Response line = exchange(link, {"QUIT"}); auto command = monitored_command(line.bytes);
-             line = next_reply(link, "MONITOR"))
+        while (auto command = monitored_command(next_reply(monitor_.value(), "MONITOR").bytes)) {
+            if (command->words == count_command()) break;
             commands.push_back(std::move(*command));
+        }
         return commands;
     }
 
     std::uint64_t changes() override {
+        if (counted_) return *std::exchange(counted_, std::nullopt);
         constexpr std::string_view name = "rdb_changes_since_last_save:";
-        const std::string info = ask(selected_, {"INFO", "persistence"});
+        const std::string info = ask(selected_, count_command());
         const auto at = info.find(name);
         if (at == std::string::npos) fail("does not count its changes in INFO persistence");
         return static_cast<std::uint64_t>(wire::leading_number(info.substr(at + name.size(), 20)));
@@ -293,8 +305,15 @@ private:
                 parts.front() == "pmessage" || parts.front() == "smessage");
     }
 
-    Response exchange(Link& link, const Words& words) {
+    void send(Link& link, const Words& words) {
+        counted_.reset();
+        // A monitor that stayed would also be sent each command of each snapshot.
+        if (!is_tracing_) monitor_.reset();
         link.socket.send(wire::encode(words));
+    }
+
+    Response exchange(Link& link, const Words& words) {
+        send(link, words);
         return next_reply(link, words.front());
     }
 
@@ -337,6 +356,9 @@ private:
     std::unique_ptr<Child> process_;
     std::optional<Link> own_;
     std::optional<Link> monitor_;
+    bool is_tracing_ = false;
+    /// The changes up to the end of the last trace, if no command has followed.
+    std::optional<std::uint64_t> counted_;
     std::uint32_t selected_ = 0;
     std::map<ConnectionId, Link> links_;
     Dumps checkpoints_;
