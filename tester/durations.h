@@ -266,6 +266,8 @@ inline constexpr Milliseconds right_after = 1s;
 /// After so much quiet time, a trial that has reached the baseline's state may hurry. Most clients
 /// have reconnected by then.
 inline constexpr Milliseconds before_haste = 2s;
+/// A service that has seen an error may retry after so many rounds of its loop.
+inline constexpr int rounds_before_retry = 100;
 /// A thread that sleeps for longer than this, and does not in the baseline, may wait to retry.
 inline constexpr Milliseconds retry_timer = 20s;
 /// Real time for the controls that tell a random value from a race.

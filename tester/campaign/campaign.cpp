@@ -323,10 +323,7 @@ void Campaign::split_by_cause(std::size_t index, const std::vector<Cause>& cause
 }
 
 bool Campaign::has_enough() const {
-    std::set<Promise> broken;
-    for (const Finding& finding : result_.findings) broken.insert(finding.breach.promise);
-    return plan_.enough_findings > 0 && broken.size() >= plan_.enough_findings &&
-           std::ranges::any_of(result_.findings, &Finding::is_confirmed);
+    return has_enough_findings(plan_, result_) && !plan_.has_unread_trials();
 }
 
 bool Campaign::has_time() {
@@ -553,6 +550,13 @@ void Campaign::narrow(Sequel& sequel) const {
     else
         std::erase_if(sequel.next, is_guilty);
     sequel.left_out += before - sequel.next.size();
+}
+
+bool has_enough_findings(const CampaignPlan& plan, const CampaignResult& result) {
+    std::set<Promise> broken;
+    for (const Finding& finding : result.findings) broken.insert(finding.breach.promise);
+    return plan.enough_findings > 0 && broken.size() >= plan.enough_findings &&
+           std::ranges::any_of(result.findings, &Finding::is_confirmed);
 }
 
 void try_every_fault(const RunTrial& run, const CampaignPlan& plan,

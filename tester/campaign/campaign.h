@@ -154,6 +154,8 @@ struct CampaignPlan {
     std::function<bool()> has_time = [] { return true; };
     /// A review has only the trials that were stored. The campaign goes on without the others.
     std::function<bool(const TrialPlan& trial)> can_run = [](const TrialPlan&) { return true; };
+    /// A review goes on until it has seen them all, because their run may have had another order.
+    std::function<bool()> has_unread_trials = [] { return false; };
     /// Called once the single faults are known.
     std::function<void(const std::vector<PlannedFault>& singles, const TrialOrder& order)>
         on_planned = [](const auto&, const auto&) {};
@@ -240,6 +242,9 @@ void add_sources(const Sources& sources, CampaignResult& result);
 
 /// The lines of an --accept file with which this campaign would have passed.
 KnownBreaches accepting_everything(const CampaignResult& result);
+
+/// Whether the campaign has found what --first asks for.
+bool has_enough_findings(const CampaignPlan& plan, const CampaignResult& result);
 
 /// Runs trials without faults, then every fault at every step, then the further trials that the
 /// plan asks for, and then confirms each finding. A promise that breaks without any fault ends the

@@ -374,7 +374,7 @@ EffectPlan::Faults EffectPlan::sample(const Faults& all, const std::vector<Fault
 }
 
 EffectPlan::Faults EffectPlan::search(const Faults& faults) const {
-    // The first kill in a service keeps its own horizon, and the others come after the shared wait.
+    // A kill ends the wait that trials share, so all but the most telling ones come last.
     Faults best;
     Faults errors;
     Faults overlaps;
@@ -407,10 +407,8 @@ EffectPlan::Faults EffectPlan::search(const Faults& faults) const {
             take(kills, point.step, Fault::killed_after);
         }
     }
-    // The overlap leads, because its baselines need processes that nothing has harmed.
-    best.insert(best.begin(), overlaps.begin(), overlaps.end());
-    best.insert(best.end(), errors.begin(), errors.end());
-    best.insert(best.end(), kills.begin(), kills.end());
+    for (const Faults* const more : {&errors, &overlaps, &kills})
+        best.insert(best.end(), more->begin(), more->end());
     return best;
 }
 

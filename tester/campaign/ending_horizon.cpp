@@ -264,9 +264,9 @@ void EndingEvaluator::note_hurry(const TrialPlan& plan, const ProcessSet& before
     const ProcessSet disturbed = in_need_of_rounds(plan);
     last_hurry_.is_cut_short = outlook.haste == Haste::end;
     if (outlook.haste < Haste::long_jumps) note_stay(outlook.state, timing::far_future);
+    const bool has_had_rounds =
+        outlook.jumps >= timing::rounds_before_retry && !last_hurry_.is_cut_short;
     // A process that has started in this trial has not seen the fault.
-    constexpr int rounds_of_shared_wait = 100;
-    const bool has_had_rounds = outlook.jumps >= rounds_of_shared_wait && !last_hurry_.is_cut_short;
     if (outlook.haste > Haste::none && !has_had_rounds)
         std::ranges::set_intersection(
             before, last_hurry_.is_cut_short ? live_services() : disturbed,

@@ -95,6 +95,7 @@ bool StoredTrials::has(const TrialPlan& plan) {
     for (auto [at, end] = entries_.equal_range(plan.fault); at != end; ++at) {
         Entry& entry = at->second;
         if (entry.trial->plan != plan) continue;
+        entry.is_read = true;
         if (entry.verdict) return true;
         Verdict verdict = verdicts_.of(entry.trial->id);
         if (!std::holds_alternative<Record>(verdict)) continue;
@@ -102,6 +103,13 @@ bool StoredTrials::has(const TrialPlan& plan) {
         return true;
     }
     return false;
+}
+
+bool StoredTrials::has_unread() const {
+    return std::ranges::any_of(entries_, [](const auto& each) {
+        const TrialPlan& plan = each.second.trial->plan;
+        return plan.fault && plan.processes == Processes::kept && !each.second.is_read;
+    });
 }
 
 Record StoredTrials::take(const TrialPlan& plan) {
@@ -175,6 +183,7 @@ Result review(const StoredRun& run, const KnownBreaches& known, bool lists_every
         missing.push_back(trial);
         return trials.unfinished(trial).has_value();
     };
+    plan.has_unread_trials = [&] { return trials.has_unread(); };
     const auto stored = [&](const TrialPlan& trial) -> Record {
         if (trials.has(trial)) return trials.take(trial);
         if (!trial.fault) throw NoBaseline();
@@ -186,6 +195,7 @@ Result review(const StoredRun& run, const KnownBreaches& known, bool lists_every
     try {
         try_every_fault(
             stored, plan, [](const Record&) {}, campaign);
+        if (has_enough_findings(plan, campaign)) missing.clear();
         stopped = missing_text(missing, campaign.findings);
     } catch (const NoBaseline&) {
         stopped = "the verdict needs the trials with faults, which were not run";

@@ -16,6 +16,8 @@ public:
 
     /// False if no such trial is left, or if its verdict needs another that was not run.
     bool has(const TrialPlan& plan);
+    /// Whether `has` has yet to be asked for some trial with a fault that is no confirmation.
+    bool has_unread() const;
     /// Call it after `has`.
     Record take(const TrialPlan& plan);
     /// If `has` is false only for lack of a further trial: an undecided record that says so.
@@ -25,6 +27,7 @@ private:
     struct Entry {
         const Observation* trial = nullptr;
         std::optional<Record> verdict = {};
+        bool is_read = false;
     };
 
     Verdicts verdicts_;

@@ -139,8 +139,7 @@ bool Decider::skips_quiet_time(Milliseconds length, const std::string& what, boo
     const bool is_thorough = awaits_work && !memory_.later &&
                              length >= model::TimeLimits().horizon && elapsed > length / 2;
     Milliseconds least = is_thorough ? length / 2 / thorough_jumps : usual;
-    // A service that has seen an error may retry after so many rounds of its loop.
-    const int rounds = awaits_work ? 500 : 100;
+    const int rounds = (awaits_work ? 5 : 1) * timing::rounds_before_retry;
     if (may_hurry && (haste <= Haste::usual_jumps || trial_.plan.confirms) &&
         !trial_.plan.is_start_up && std::ranges::any_of(trial_.workers, &WorkerView::is_disturbed))
         least = std::min(least, length / rounds);

@@ -21,9 +21,11 @@ void FlowTap::note_reply(model::ConnectionId id, std::shared_ptr<const model::ht
 }
 
 void FlowTap::note_change() {
-    if (released_ == 0) return;
-    calls_.at(released_ - 1).has_changed_data = true;
-    ++calls_.at(released_ - 1).changes;
+    if (released_ > 0) calls_.at(released_ - 1).has_changed_data = true;
+}
+
+void FlowTap::note_write() {
+    if (released_ > 0) ++calls_.at(released_ - 1).changes;
 }
 
 }  // namespace redeliver::tester

@@ -23,7 +23,10 @@ public:
                 const std::string& bytes);
     void note_sent(model::ConnectionId id) { waiting_.erase(id); }
     void note_reply(model::ConnectionId id, std::shared_ptr<const model::http::Reply> reply);
+    /// A service has changed data, perhaps only with a heartbeat.
     void note_change();
+    /// It has done so with a request that it does not send while it is idle.
+    void note_write();
 
     /// A request waits until the services rest, so that it never races the jobs of an earlier one.
     bool has_waiting() const { return !is_done() && released_ < calls_.size(); }

@@ -26,7 +26,7 @@ struct HttpCall {
     std::shared_ptr<const model::http::Reply> reply = {};
     /// Some server's data has changed before the next request.
     bool has_changed_data = false;
-    /// How many requests of the services have done so.
+    /// How many requests of the services have done so, apart from background requests.
     std::size_t changes = 0;
 
     /// 0 if it got no reply.

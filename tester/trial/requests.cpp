@@ -348,6 +348,10 @@ void Requests::note_write_without_step(ConnectionId id, const Worker& worker) {
 void Requests::note_other_writes(ConnectionId id) {
     const Gate::Connection& connection = trial_.gate.at(id);
     ledger_.query_results().note(connection);
+    if (FlowTap* const tap = trial_.gate.tap();
+        tap && connection.reply.changed_data && !connection.server->leads_to_service() &&
+        !trial_.seen.requests.is_background(exchanges_.at(id).shape))
+        tap->note_write();
     if (trial_.setup.is_application() || !ledger_.has_messages()) return;
     const Exchange& exchange = exchanges_.at(id);
     // What comes between two jumps of the clock, and names no message, comes from a timer.

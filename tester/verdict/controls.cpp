@@ -134,6 +134,7 @@ Verdicts::Blame Verdicts::blame_by_fresh_controls(const Observation& trial,
 
 /// A rare random value, such as the group of an experiment, seldom shows in one control. If the
 /// fault does not bring it back every time, it is either that or a race, and many samples decide.
+/// They are probes, which end as soon as their data is the usual one.
 void Verdicts::rule_out_chance(const Observation& trial, const ApplicationResult& result) const {
     constexpr std::uint32_t repeats = 3;
     constexpr std::uint32_t most_samples = 100;
@@ -149,7 +150,10 @@ void Verdicts::rule_out_chance(const Observation& trial, const ApplicationResult
     for (std::uint32_t i = 0; i < repeats; ++i) {
         const Record again = assessed(require(repeat_of(trial, i)));
         if (!std::ranges::includes(again.application.value().other_values, result.other_values))
-            throw Missing({Purpose::sample, 0, samples, {.serial_order = result.compared_order}});
+            throw Missing({Purpose::sample,
+                           0,
+                           samples,
+                           {.is_probe = true, .serial_order = result.compared_order}});
     }
 }
 

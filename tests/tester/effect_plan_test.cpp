@@ -81,14 +81,14 @@ TEST(EffectPlan, ReadsFillThePlanAndNoMore) {
     EXPECT_THAT(sampled(Fault::request_lost, reads, {Fault::request_lost}), testing::SizeIs(150));
 }
 
-TEST(EffectPlan, TheSearchHasOneOverlapAndOneRetryBesideItsErrorsAndKills) {
+TEST(EffectPlan, TheSearchHasOneOverlapAndOneRetryBetweenItsErrorsAndKills) {
     const Record record = baseline_of(order());
     Names kinds;
     for (const PlannedFault& each :
          EffectPlan(record, record, record).search(plan_singles(record, every_fault(), {{1, 1}})))
         kinds.emplace_back(each.fault.name);
-    EXPECT_THAT(kinds, ElementsAre("requests overlap", "killed before", "answer lost",
-                                   "request retried", "request lost", "request lost",
+    EXPECT_THAT(kinds, ElementsAre("killed before", "answer lost", "request retried",
+                                   "request lost", "request lost", "requests overlap",
                                    "killed before", "killed after", "killed after"));
 }
 
