@@ -23,7 +23,6 @@
 #include "tester/evidence/secrets.h"
 #include "tester/topology/case.h"
 #include "tester/topology/worker_file.h"
-#include "tester/writes/file_writes.h"
 
 namespace redeliver::cli {
 namespace {
@@ -80,24 +79,6 @@ bool has_hidden_secret(const std::string* command) {
     return command->find(tester::secret_prefix) != std::string::npos;
 }
 
-bool names_any_data(const std::string& pattern, const tester::Evidence& evidence) {
-    std::set<std::string> names;
-    for (const tester::Observation& trial : evidence.trials()) {
-        names.insert(trial.writes().temporary_places.begin(),
-                     trial.writes().temporary_places.end());
-        for (const tester::Write& write : trial.writes().writes) {
-            names.insert(write.place);
-            for (const std::string& column : changed_columns(write))
-                names.insert(write.place + "." + column);
-        }
-    }
-    for (const tester::Step& step : evidence.facts.steps) names.insert(step.command);
-    const auto is_file = [&](const auto& path) { return tester::matches_file(pattern, path); };
-    const auto is_place = [&](const auto& name) { return tester::is_ignored({pattern}, name); };
-    return tester::detail_of(pattern) || std::ranges::any_of(names, is_place) ||
-           std::ranges::any_of(evidence.facts.changed_files, is_file);
-}
-
 /// Reads the files that the run has named as they are now.
 TestOptions present_options(const ReviewOptions& typed, const fs::path& folder,
                             tester::StoredRun& run) {
@@ -147,6 +128,7 @@ tester::Result judge_in_dialog(TestOptions& test, tester::StoredRun& run, Stream
     const std::string file = accept_file_of(test);
     ReviewDialog dialog(file, std::cin, streams);
     bool has_changed = dialog.ask_questions(judge_again(test, run).summary);
+    has_changed |= dialog.offer_places(judge_again(test, run));
     has_changed |= dialog.offer_endings(judge_again(test, run));
     // A trial whose ending is now accepted may have a question of its own.
     has_changed |= dialog.ask_questions(judge_again(test, run).summary);
@@ -252,10 +234,6 @@ ExitCode review(const ReviewOptions& options, Streams& streams) {
             result.summary.notes.emplace_back(
                 "the cases have checksums in place of the secrets in your commands: put those back "
                 "before a replay");
-        for (const std::string& pattern : options.ignored)
-            if (!names_any_data(pattern, *run.evidence))
-                result.summary.notes.push_back(
-                    fmt::format("--ignore {} names nothing that a trial has written", pattern));
         streams.typed = run.typed;
         return report_review(test, result, streams);
     } catch (const std::out_of_range&) {

@@ -2,14 +2,19 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "cli/files.h"
+#include "reports/tester/application_words.h"
 #include "reports/tester/summary.h"
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
+#include "tester/endings/best_effort.h"
+#include "tester/endings/questions.h"
 #include "tester/endings/values.h"
 
 namespace redeliver::cli {
@@ -62,6 +67,37 @@ bool ReviewDialog::ask_questions(const tester::Summary& summary) {
             append(tester::answer_line(claim, reply == Reply::yes) + "\n");
             has_changed = true;
         }
+    }
+    return has_changed;
+}
+
+bool ReviewDialog::offer_places(const tester::Result& result) {
+    using tester::Claim;
+    std::map<std::string, std::vector<std::string>> endings;
+    for (const tester::EndingGroup& group : result.summary.endings)
+        if (const auto place = only_differing_place(group.ending); place && !group.is_accepted)
+            endings[*place].push_back(reports::ending_text(group));
+    const std::vector<tester::ChangedRow>& work =
+        result.campaign.value().calm.application.value().changes;
+    bool has_changed = false;
+    for (const auto& [place, texts] : endings) {
+        const std::string claim = claim_text(Claim::best_effort, place);
+        if (has_quit_ || result.setup.claims.contains(claim) || !asked_.insert(claim).second)
+            continue;
+        std::string text = "\n" + reports::labelled("place", place, streams_.look);
+        for (std::string_view label = "differs"; const std::string& each : texts)
+            text += reports::labelled(std::exchange(label, ""), each, streams_.look);
+        const bool is_all =
+            std::ranges::count(work, place, &tester::ChangedRow::table) == std::ssize(work);
+        streams_.out.print(
+            text + reports::labelled("risk",
+                                     fmt::format("A yes would hide these findings, and {}.{}",
+                                                 info_of(Claim::best_effort).hides,
+                                                 is_all ? " The request writes nothing else." : ""),
+                                     streams_.look));
+        if (ask("Is it only bookkeeping, which need not be exact?") != Reply::yes) continue;
+        append(tester::answer_line(claim) + "\n");
+        has_changed = true;
     }
     return has_changed;
 }

@@ -18,6 +18,8 @@ public:
 
     /// These return whether the file has changed. Nothing is asked twice.
     bool ask_questions(const tester::Summary& summary);
+    /// For each place that is the only difference of a finding: whether it is best effort.
+    bool offer_places(const tester::Result& result);
     bool offer_endings(const tester::Result& result);
 
 private:

@@ -248,8 +248,10 @@ private:
                         reports::counted(all.size(), words_.endings.empty() ? "line" : "item"),
                         *options_.accepted));
         if (!all.answers().empty())
-            words_.notes.push_back(fmt::format("{} also answers yes to every question, so read it",
-                                               *options_.accepted));
+            words_.notes.push_back(
+                fmt::format("{} also answers yes to every question, so read it: only "
+                            "'is best effort' is commented out",
+                            *options_.accepted));
     }
 
     void write_failure(const tester::NotTestable& error) {

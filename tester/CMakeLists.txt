@@ -49,6 +49,7 @@ add_folder_library(tester
         campaign/time_estimate.cpp
         campaign/trial_groups.cpp
         campaign/trial_order.cpp
+        campaign/unmatched_patterns.cpp
         campaign/user_checks.cpp
         causes/actions.cpp
         causes/consuming.cpp
@@ -101,6 +102,7 @@ add_folder_library(tester
         effects/other_writes.cpp
         effects/shared_total.cpp
         endings/background.cpp
+        endings/best_effort.cpp
         endings/blind_spots.cpp
         endings/bookkeeping.cpp
         endings/cell_pattern.cpp

@@ -9,6 +9,8 @@
 
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
+#include "tester/endings/best_effort.h"
+#include "tester/endings/job_libraries.h"
 #include "tester/endings/rules.h"
 #include "tester/schedules/series.h"
 #include "tester/topology/setup.h"
@@ -98,12 +100,22 @@ std::string table_text(const TableDifference& difference) {
     const std::string& found = row.cells.at(column);
     if (std::max(found.size(), wanted.size()) > longest_cell / 2 || found.empty() || wanted.empty())
         return difference_text(difference);
+    if (column == "key" && row.table.starts_with("Redis "))
+        return fmt::format("Redis has the key {} where the baseline has the key {}",
+                           scenarios::printable(found), scenarios::printable(wanted));
     return fmt::format("{}.{} is {} where the baseline has {}", row.table,
                        scenarios::printable(column), scenarios::printable(found),
                        scenarios::printable(wanted));
 }
 
-/// Those that explain the finding come first.
+bool is_users_own(const std::string& table) {
+    return !tester::is_named_like_bookkeeping(table) &&
+           std::ranges::none_of(tester::every_job_library(), [&](const tester::JobLibrary& each) {
+               return tester::is_ignored(each.storage, table);
+           });
+}
+
+/// Those that explain the finding come first, and a library's tables last.
 std::vector<TableDifference> differences_of(const tester::Finding& finding) {
     const Promise promise = finding.breach.promise;
     if (!finding.record.application || !(is_about_data(promise) || finding.breach.is_stranded))
@@ -123,6 +135,7 @@ std::vector<TableDifference> differences_of(const tester::Finding& finding) {
         if (promise == Promise::none_half_done) return each.kind != Kind::lost;
         return each.kind == (promise == Promise::none_twice ? Kind::repeated : Kind::lost);
     });
+    std::ranges::stable_partition(differences, is_users_own, &TableDifference::table);
     return differences;
 }
 
@@ -227,6 +240,7 @@ std::string data_consequence(const tester::Finding& finding) {
         std::vector<std::string> done;
         for (const tester::ChangedRow& row : finding.record.application.value().changes)
             if (done.empty() || done.back() != row.table) done.push_back(row.table);
+        std::ranges::stable_partition(done, is_users_own);
         parts.push_back("the request fails and leaves changes in " + with_and(done));
     }
     constexpr std::size_t most_tables = 2;
@@ -312,12 +326,14 @@ std::vector<std::string> doubts_about(const tester::Finding& finding) {
                         result.http_status == tester::no_http_reply
                             ? "no reply"
                             : fmt::format("HTTP {}", result.http_status)));
-    if (result.lacks_writes || finding.breach.promise == Promise::none_lost ||
+    // Work that another request has overwritten is not waiting for a timer.
+    const bool is_race = finding.plan.has(tester::Fault::requests_overlap);
+    if ((result.lacks_writes && !is_race) || finding.breach.promise == Promise::none_lost ||
         finding.breach.promise == Promise::none_half_done)
         for (const auto& [service, left] : record.later_timers)
             doubts.push_back(
-                fmt::format("A timer in {} was due {} after the end of the trial. Does it finish "
-                            "the work? Then raise --horizon.",
+                fmt::format("When the trial ended, {} still had a timer set for {} later. If that "
+                            "timer does the missing work, raise --horizon.",
                             service.empty() ? "the worker" : service, tester::time_text(left)));
     return doubts;
 }

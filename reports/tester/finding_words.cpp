@@ -200,13 +200,13 @@ std::string when_of(const tester::Finding& finding) {
         return cause_of(finding);
     const std::string first = role_of(*window.after, finding);
     const bool is_committed = window.is_committed && first.starts_with("its ");
+    const std::string& next = window.before->command;
+    const bool comes_again = first == "its " + next || (is_committed && next == "COMMIT");
     return fmt::format("{} is killed after {}{}, and before {}{}",
                        fault->at.service.empty() ? "its worker" : fault->at.service, first,
                        is_committed ? " is committed" : "",
-                       is_committed && window.before->command == "COMMIT"
-                           ? "its next COMMIT"
-                           : role_of(*window.before, finding),
-                       fault->is_retry() ? "; the failed request is then retried" : "");
+                       comes_again ? "its next " + next : role_of(*window.before, finding),
+                       has_retry(finding.record) ? "; the failed request is then retried" : "");
 }
 
 std::string damage_of(const tester::Finding& finding) {
@@ -293,7 +293,8 @@ std::string cause_of(const tester::Finding& finding) {
         if (planned.fault == tester::Fault::requests_overlap)
             happens =
                 tester::replaced(happens, "another one runs", rival_text(planned, finding.record));
-        if (planned.is_retry()) happens += ", and the failed request is retried";
+        if (planned.is_retry() && has_retry(finding.record))
+            happens += ", and the failed request is retried";
         happens = with_circumstances(happens, planned, finding.record);
         if (planned.fault.name == "break during recovery") happens += last_break_of(finding.record);
         text += (text.empty() ? "" : "; then ") + happens;
@@ -379,7 +380,7 @@ std::vector<std::string> other_fault_lines(const ToldFinding& told) {
             line +=
                 fmt::format(" ({})", tester::rival_names.at(static_cast<std::size_t>(each.rival)));
         if (each.fault == tester::Fault::backlog) line += ", in a backlog";
-        lines.push_back(each.is_retry() ? line + ", and the request is retried" : line);
+        lines.push_back(each.is_retry() ? line + ", with a retry if the request fails" : line);
     }
     return lines;
 }

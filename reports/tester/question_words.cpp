@@ -36,12 +36,8 @@ std::vector<std::string> answer_lines(const tester::Question& question) {
     return lines;
 }
 
-std::string how_to_answer(const std::vector<tester::Question>& questions) {
-    // Only applications have the evidence that a review needs.
-    const auto is_of_worker = [](const tester::Question& each) {
-        return tester::claim_in(each.claims.begin()->first)->claim == tester::Claim::written_twice;
-    };
-    if (std::ranges::any_of(questions, is_of_worker))
+std::string how_to_answer(bool can_review) {
+    if (!can_review)
         return fmt::format(
             "Add each line with yes or no to your accept file (default: {}), and run the test "
             "again.",

@@ -14,7 +14,8 @@ std::string question_text(const tester::Question& question);
 std::string risk_text(const tester::Question& question);
 /// The lines of an accept file that answer it with yes.
 std::vector<std::string> answer_lines(const tester::Question& question);
-std::string how_to_answer(const std::vector<tester::Question>& questions);
+/// Only applications have the evidence that a review needs.
+std::string how_to_answer(bool can_review);
 
 /// What a verdict has taken from the user: `ignored: metrics.*`, `answered: …`
 std::vector<std::string> premise_notes(const tester::Summary& summary);

@@ -20,7 +20,7 @@
 namespace redeliver::reports {
 namespace {
 
-constexpr std::uint32_t shard_file_version = 5;
+constexpr std::uint32_t shard_file_version = 6;
 
 /// One list of members for each type serves for writing and for reading.
 namespace shard_format {
@@ -61,6 +61,7 @@ void members(auto& io, tester::Breach& breach) {
 void members(auto& io, tester::CauseId& cause) {
     io("name", cause.name);
     io("service", cause.service);
+    io("variant", cause.variant);
 }
 
 void members(auto& io, tester::Tried& tried) {

@@ -217,28 +217,31 @@ std::string_view without_names(const tester::Gap& gap) {
     return gap.kind == tester::Gap::Kind::requests ? text.substr(0, text.find(": ")) : text;
 }
 
-/// Servers and effects that are left out always show. The other gaps fill up three lines.
-std::string main_gaps(const CampaignWords& words) {
+/// One to a line. Those that limit the result come first, and always show, as do servers and
+/// effects. The others fill up the room that is left.
+std::string gap_lines(const CampaignWords& words, const Look& look) {
     using Kind = tester::Gap::Kind;
-    constexpr std::size_t room = 225;
+    constexpr std::size_t room = 3;
     std::vector<tester::Gap> gaps = words.gaps;
-    std::erase_if(
-        gaps, [](const tester::Gap& gap) { return gap.kind == Kind::option || gap.limits_result; });
+    std::erase_if(gaps, [](const tester::Gap& gap) { return gap.kind == Kind::option; });
     const auto rank = [](const tester::Gap& gap) {
-        return gap.kind == Kind::requests ? 2 : gap.kind == Kind::faults ? 1 : 0;
+        if (gap.limits_result) return 0;
+        return gap.kind == Kind::requests ? 3 : gap.kind == Kind::faults ? 2 : 1;
     };
     std::ranges::stable_sort(gaps, {}, rank);
+    std::vector<std::string> lines;
+    for (const tester::Gap& gap : gaps)
+        if (words.is_verbose || rank(gap) < 2 || lines.size() < room)
+            lines.emplace_back(words.is_verbose ? gap.text : without_names(gap));
+    if (lines.size() < gaps.size())
+        lines.back() += fmt::format("; and {} more on the page", gaps.size() - lines.size());
     std::string text;
-    std::size_t left_out = 0;
-    for (const tester::Gap& gap : gaps) {
-        if (rank(gap) > 0 && text.size() + without_names(gap).size() > room)
-            ++left_out;
-        else
-            text.append(text.empty() ? "" : "; ").append(without_names(gap));
+    for (const std::string& line : lines) {
+        const std::string label = text.empty() ? "not tested" : std::string(label_width - 1, ' ');
+        text += paragraph(painted(Tone::strong, label, look) + " -", label + " -", label_width + 2,
+                          line, look);
     }
-    return left_out == 0 ? text
-                         : fmt::format("{}{}{} more on the page", text,
-                                       text.empty() ? "" : "; and ", left_out);
+    return text;
 }
 
 /// The same difference may be harmless for several reasons, which the page gives.
@@ -253,7 +256,7 @@ std::vector<std::string> short_notes(const CampaignResult& result, std::vector<s
     return notes;
 }
 
-/// The end of the result, if it holds for only a part of the work.
+/// The end of a result that stands alone, if it holds for only a part of the work.
 std::string limits_of(const CampaignWords& words) {
     std::string text;
     for (const tester::Gap& gap : words.gaps)
@@ -265,23 +268,20 @@ std::string limits_of(const CampaignWords& words) {
 
 std::string run_verdict(const CampaignResult& result, const CampaignWords& words) {
     const std::vector<Tried> all = every_trial(result);
-    if (words.passes && all.empty() && words.shard)
-        return "no fault belongs to it" + limits_of(words);
+    if (words.passes && all.empty() && words.shard) return "no fault belongs to it";
     // One operation of a flow.
     if (words.passes && all.empty())
-        return "no fault was injected: the chosen kinds have no injection point" + limits_of(words);
+        return "no fault was injected: the chosen kinds have no injection point";
     if (words.passes)
         return fmt::format(
-            "passed: no {}violation in {} with faults{}{}",
+            "passed: no {}violation in {} with faults{}",
             count_of(all, Tried::Outcome::known) > 0 ? "new " : "",
             counted(all.size() - count_covered(all), "trial"),
-            count_covered(all) > 0 ? fmt::format(", which cover {} more", count_covered(all)) : "",
-            limits_of(words));
+            count_covered(all) > 0 ? fmt::format(", which cover {} more", count_covered(all)) : "");
     std::vector<std::string> reasons;
     if (!words.stopped.empty()) reasons.push_back(words.stopped);
     if (std::ranges::any_of(result.findings, &tester::Finding::is_confirmed))
-        return reasons.empty() ? ""
-                               : "failed, and incomplete: " + reasons.front() + limits_of(words);
+        return reasons.empty() ? "" : "failed, and incomplete: " + reasons.front();
     if (!words.questions.empty())
         reasons.push_back(counted(words.questions.size(), "question") + " to answer");
     if (!result.findings.empty()) reasons.emplace_back("a violation was seen and not confirmed");
@@ -291,7 +291,7 @@ std::string run_verdict(const CampaignResult& result, const CampaignWords& words
         reasons.push_back(counted(open, "trial") + " undecided");
     for (const tester::Gap& gap : words.gaps)
         if (gap.prevents_pass) reasons.push_back(gap.text);
-    return fmt::format("inconclusive: {}{}", fmt::join(reasons, "; "), limits_of(words));
+    return fmt::format("inconclusive: {}", fmt::join(reasons, "; "));
 }
 
 std::string delay_text(const tester::Finding& slowest) {
@@ -394,12 +394,6 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
     if (words.is_verbose)
         for (const std::string& line : excuse_lines(result))
             text += labelled(std::exchange(label, ""), line, look);
-    label = "not tested";
-    for (const tester::Gap& gap : words.gaps)
-        if (words.is_verbose && gap.kind != tester::Gap::Kind::option && !gap.limits_result)
-            text += labelled(std::exchange(label, ""), gap.text, look);
-    if (const std::string gaps = main_gaps(words); !words.is_verbose && !gaps.empty())
-        text += labelled(label, gaps, look);
     for (const tester::Gap& gap : words.gaps)
         if (gap.kind == tester::Gap::Kind::option) text += labelled("note", gap.text, look);
     for (const std::string& note :
@@ -410,19 +404,26 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
     for (const Bug& bug : bugs_of(findings)) text += finding_lines(bug, look);
     for (const tester::Question& question : words.questions) text += question_lines(question, look);
     if (!words.questions.empty())
-        text += "\n" + labelled("to answer", how_to_answer(words.questions), look);
-    if (!findings.empty() && !(result_text(result, words) + limits_of(words)).empty()) text += '\n';
-    if (const std::string verdict = result_text(result, words); !verdict.empty())
-        text += labelled("result", verdict, look);
-    else if (!limits_of(words).empty())
-        text += labelled("result", shard_prefix(words) + "failed" + limits_of(words), look);
-    return text;
+        text += "\n" + labelled("to answer", how_to_answer(is_of_application(words)), look);
+    const std::string verdict = run_verdict(result, words);
+    if (!findings.empty()) text += '\n';
+    const bool is_limited =
+        words.passes && std::ranges::any_of(words.gaps, &tester::Gap::limits_result);
+    return text + gap_lines(words, look) +
+           labelled("result",
+                    shard_prefix(words) + (verdict.empty() ? "failed" : verdict) +
+                        (is_limited ? ", apart from what was not tested" : ""),
+                    look);
 }
 
 std::string question_lines(const tester::Question& question, const Look& look) {
     return "\n" + labelled("QUESTION", question_text(question), look) +
            labelled("risk", risk_text(question), look) +
            whole_lines("answer", answer_lines(question));
+}
+
+bool is_of_application(const CampaignWords& words) {
+    return !words.facts.baseline.empty() || !words.operations.empty();
 }
 
 std::string shard_prefix(const CampaignWords& words) {
@@ -432,7 +433,7 @@ std::string shard_prefix(const CampaignWords& words) {
 
 std::string result_text(const CampaignResult& result, const CampaignWords& words) {
     const std::string verdict = run_verdict(result, words);
-    return verdict.empty() ? "" : shard_prefix(words) + verdict;
+    return verdict.empty() ? "" : shard_prefix(words) + verdict + limits_of(words);
 }
 
 std::string rows_and_questions(const ToldFinding& told, const Look& look) {

@@ -55,6 +55,8 @@ struct CampaignWords : tester::Summary {
 };
 
 /// A paragraph with a label in the margin.
+bool is_of_application(const CampaignWords& words);
+
 std::string labelled(std::string_view label, const std::string& text, const Look& look);
 
 std::string baseline_line(const tester::Record& first, const tester::Summary& words,

@@ -19,12 +19,16 @@ using Outcome = Tried::Outcome;
 
 constexpr std::size_t most_faults = 3;
 
-/// The violations as older accept files have them. Empty if they are the same.
-std::vector<Breach> literal_breaches(const Record& record, const Effects& expected) {
-    if (!record.literal) return {};
-    Record literal = record;
-    literal.application = record.literal->application;
-    return judge(literal, expected);
+/// The violations as an older accept file has them. Empty unless it accepts them all.
+std::vector<Breach> older_breaches(const Record& record, const Effects& expected,
+                                   const std::function<bool(const Breach&)>& is_known) {
+    for (const Record* older = record.literal.get(); older; older = older->literal.get()) {
+        Record literal = record;
+        literal.application = older->application;
+        std::vector<Breach> breaches = judge(literal, expected);
+        if (!breaches.empty() && std::ranges::all_of(breaches, is_known)) return breaches;
+    }
+    return {};
 }
 
 /// Whether an application, whose data is compared, has left out a step of its baselines. An unknown
@@ -506,9 +510,9 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
                     : fmt::format("a job that keeps failing is given up, with a record in '{}'",
                                   masked(place)));
         const auto is_known = [&](const Breach& breach) { return plan_.known.has(breach, trial); };
-        if (const std::vector<Breach> literal = literal_breaches(record, plan_.expected);
-            !literal.empty() && std::ranges::all_of(literal, is_known)) {
-            tried.breaches = literal;
+        if (const std::vector<Breach> older = older_breaches(record, plan_.expected, is_known);
+            !older.empty()) {
+            tried.breaches = older;
             tried.assumptions.clear();
         }
         if (!tried.breaches.empty())

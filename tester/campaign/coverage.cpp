@@ -71,8 +71,9 @@ void list_faults(const CampaignResult& result, const CampaignPlan& plan,
         if ((!result.calm.application ||
              (!first_row(fault).is_default && general_row(fault) != nullptr)) &&
             plan_singles(result.baseline.points, {fault}, plan.expected).empty())
-            missing.emplace(fault.name);
-    if (!missing.empty()) add("kinds of fault with no injection point: " + listed(missing));
+            missing.insert(fmt::format("'{}'", fault.name));
+    if (!missing.empty())
+        add("the kinds of fault that fit no step of this program: " + listed(missing));
     Names late;
     has_step(result.baseline.points, [&](const Step& step, const StepTraits& traits) {
         if (traits.is_late && !traits.can_undo) late.insert(step.name());

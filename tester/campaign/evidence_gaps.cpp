@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "tester/endings/best_effort.h"
 #include "tester/endings/blind_spots.h"
 #include "tester/endings/job_libraries.h"
 #include "tester/endings/questions.h"
@@ -78,8 +79,9 @@ void list_uncompared(const Reference& reference, const ApplicationFacts& facts, 
     BlindSpots blind = blind_spots_of(reference);
     for (const std::string& name : std::exchange(blind.serious, {})) {
         const auto answer = setup.claims.find(claim_text(Claim::unchecked, name));
-        (answer != setup.claims.end() && answer->second ? blind.others : blind.serious)
-            .insert(name);
+        const bool is_accepted = (answer != setup.claims.end() && answer->second) ||
+                                 best_effort_answer(setup.claims, name);
+        (is_accepted ? blind.others : blind.serious).insert(name);
     }
     list(
         GapWeight::prevents_pass, blind.serious,
@@ -93,11 +95,11 @@ void list_uncompared(const Reference& reference, const ApplicationFacts& facts, 
     for (const std::string& place : watched) background.erase(place);
     list(GapWeight::limits_result, watched, "faults during the recurring work (use --scheduled)");
     list(GapWeight::limits_result, background,
-         "scheduled writes, which get no faults and are not compared");
+         "scheduled writes, which get no faults and are not compared (use --scheduled)");
     list(GapWeight::limits_result, reference.doubtful(),
          "whether the baseline's equal rows are intended");
     list(GapWeight::limits_result, temporary_data_of(reference, facts),
-         "data that expires or is temporary");
+         "data that expires or is temporary (use --check)");
     list(GapWeight::limits_result, uncompared_files(facts, setup),
          "changed files (use --compare-file)");
     list(GapWeight::listed, reference.unstable(),
@@ -148,9 +150,8 @@ std::vector<Gap> evidence_gaps(const Evidence& evidence, const Setup& setup) {
     };
     if (std::ranges::any_of(evidence.trials(), has_ended_early))
         gaps.add(Gap::Kind::faults, GapWeight::listed,
-                 "in some trials, a timer of an event loop that the next request cancels, because "
-                 "they have "
-                 "shared their horizon (use --exhaustive)");
+                 "a late timer that the next request cancels, in trials that have ended early (use "
+                 "--exhaustive)");
     const References references(evidence, setup);
     if (const References::Pointer reference = references.baseline())
         list_uncompared(*reference, evidence.facts, setup, references.schedule().recurring, gaps);

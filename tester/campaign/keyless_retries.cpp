@@ -35,8 +35,7 @@ void ask_about_retry(const Record& record, const UserAnswers& answers, Tried& tr
         !record.application)
         return;
     // Without a retry, the fault alone is to blame.
-    const auto is_retried = [](const Event& event) { return event.what == retry_event; };
-    if (std::ranges::none_of(record.events, is_retried)) return;
+    if (!has_retry(record)) return;
     const std::vector<std::string>& names = record.application->request_names;
     tried.assumptions = {{.table = std::string(retry_subject),
                           .claim = claim,

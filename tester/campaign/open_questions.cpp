@@ -6,9 +6,20 @@
 #include <fmt/ranges.h>
 
 #include "tester/campaign/findings.h"
+#include "tester/endings/changes.h"
+#include "tester/endings/questions.h"
 
 namespace redeliver::tester {
 namespace {
+
+bool is_wide(const Question& question) {
+    return claim_in(question.claims.begin()->first)->claim == Claim::best_effort;
+}
+
+/// A yes to the wide answer settles the narrow questions about its places too.
+bool replaces(const Question& wide, const Question& narrow) {
+    return is_wide(wide) && !is_wide(narrow) && is_ignored({wide.table}, narrow.table);
+}
 
 /// Returns whether any assumption of the trial has no answer.
 bool ask_about(const std::set<Assumption>& assumptions, const TrialPlan& trial,
@@ -31,6 +42,9 @@ bool ask_about(const std::set<Assumption>& assumptions, const TrialPlan& trial,
 }  // namespace
 
 void add_question(std::vector<Question>& all, const Question& question) {
+    if (std::ranges::any_of(all, [&](const Question& each) { return replaces(each, question); }))
+        return;
+    std::erase_if(all, [&](const Question& each) { return replaces(question, each); });
     const auto same = std::ranges::lower_bound(all, question.table, {}, &Question::table);
     if (same == all.end() || same->table != question.table) {
         all.insert(same, question);

@@ -7,6 +7,7 @@
 #include "sim/ensure.h"
 #include "tester/campaign/evidence_gaps.h"
 #include "tester/campaign/internal_error.h"
+#include "tester/campaign/unmatched_patterns.h"
 #include "tester/endings/job_libraries.h"
 #include "tester/endings/questions.h"
 
@@ -73,6 +74,17 @@ void add_open_horizons(const StoredRun& run, std::vector<Gap>& gaps) {
                                             "that they share has not passed",
                                             open),
                         .prevents_pass = true});
+}
+
+void list_unmatched(const StoredRun& run, std::vector<Gap>& gaps) {
+    const std::set<std::string> patterns =
+        unmatched_patterns(run.setup, *run.evidence, run.usage.other_servers);
+    if (!patterns.empty())
+        gaps.push_back({.kind = Gap::Kind::option,
+                        .text = "these patterns of --ignore match nothing that a trial has written "
+                                "(name a place as the baseline does, such as 'Redis hits'): " +
+                                listed(patterns),
+                        .names = patterns});
 }
 
 void list_libraries(const StoredRun& run, Summary& summary) {
@@ -162,6 +174,7 @@ Summary summarize(const StoredRun& run, const CampaignPlan& plan, CampaignResult
     summary.questions = raise_questions(campaign, note_newer_questions(run, campaign, summary));
     list_answers(campaign, run.setup.claims, summary);
     if (run.evidence) list_libraries(run, summary);
+    if (run.evidence) list_unmatched(run, summary.gaps);
     summary.ignored = run.setup.ignored;
     if (!run.shard && !run.setup.has_flows()) require_a_fault(campaign, summary.gaps);
     summary.passes = passes(campaign, summary.gaps) && summary.questions.empty();

@@ -5,6 +5,10 @@
 #include <map>
 #include <sstream>
 
+#include "tester/endings/best_effort.h"
+#include "tester/endings/job_libraries.h"
+#include "tester/endings/questions.h"
+
 namespace redeliver::tester {
 namespace {
 
@@ -78,6 +82,7 @@ Action::Kind kind_on_redis(const Action& action, const KnownPlaces& places, bool
     using Kind = Action::Kind;
     const std::string verb = action.verb();
     if (pops(verb) && is_application) return Kind::fetch;
+    if (places.enqueues.contains(action.step.name())) return Kind::publish;
     if (!action.traits.leaves_trace) return Kind::read;
     for (const auto& [key, service] : places.queues)
         if (has_word(action.event->request, key) &&
@@ -195,6 +200,77 @@ void find_commit(Action& action, const std::vector<Action>& actions, const RowsB
     }
 }
 
+bool is_bookkeeping(const Action& action, const KnownPlaces& places, bool is_application) {
+    const bool may_write = action.is(Action::Kind::write) || action.is(Action::Kind::call) ||
+                           action.is(Action::Kind::other);
+    if (!may_write || !places.has_other_work) return false;
+    // Of a worker, only the effects are known to matter.
+    if (!is_application && action.traits.is_work && action.traits.is_for_broker) return false;
+    const auto is_touched = [&](const std::string& table) { return action.touches(table); };
+    if (std::ranges::any_of(places.damaged, is_touched)) return false;
+    const auto is_harmless = [&](const std::string& place) {
+        return is_named_like_bookkeeping(place) || is_ignored(places.best_effort, place);
+    };
+    if (action.rows.empty()) return is_harmless(action.target);
+    return std::ranges::all_of(action.rows, is_harmless, &Write::place);
+}
+
+/// Causes match on effects, so what only lies between them must not count.
+void mark_harmless(std::vector<Action>& actions, const KnownPlaces& places, bool is_application) {
+    std::map<std::size_t, Action*> last_of_attempt;
+    for (Action& action : actions) {
+        if (action.is_fault()) continue;
+        Action*& last = last_of_attempt[action.attempt];
+        const bool is_resend = last != nullptr && last->is_effect() && !action.is_effect() &&
+                               last->is_like(action) &&
+                               last->event->request == action.event->request;
+        const bool loads_script =
+            action.event->server == "Redis" && (is_one_of(action.verb(), {"SCRIPT", "FUNCTION"}) ||
+                                                contains_text(action.event->reply, "NOSCRIPT"));
+        if (is_resend) last->was_resent = true;
+        if (!is_resend && !loads_script && !is_bookkeeping(action, places, is_application)) {
+            last = &action;
+            continue;
+        }
+        action.kind = Action::Kind::harmless;
+        action.commit.reset();
+    }
+}
+
+/// Such a step adds a row to a place for jobs, and takes none from there.
+std::set<std::string> enqueues_in(const Record& baseline) {
+    const std::shared_ptr<const TrialWrites>& writes = baseline.application.value().writes;
+    if (!writes) return {};
+    std::vector<std::string> commands;
+    commands.reserve(baseline.steps.size());
+    for (const Step& step : baseline.steps) commands.push_back(step.command);
+    ColumnRoles roles;
+    recognise_libraries({writes.get()}, commands, roles);
+    std::set<std::string> adding;
+    std::set<std::string> taking;
+    for (const Write& write : writes->writes) {
+        const JobLibrary* const library = library_of(roles, write.place);
+        if (library == nullptr || !write.place.starts_with("Redis ") ||
+            write.cause != Write::Cause::step || write.step == 0 ||
+            write.step > baseline.steps.size())
+            continue;
+        const std::string name = baseline.steps[write.step - 1].name();
+        if (!write.after) taking.insert(name);
+        if (!write.before && is_ignored(library->jobs, write.place)) adding.insert(name);
+    }
+    // A worker notes the job that it has just taken in the same way.
+    std::set<std::string> at_work;
+    std::set<std::string> enqueues;
+    for (const Step& step : baseline.steps) {
+        const StepTraits& traits = baseline.traits.at(step);
+        if (traits.is_work || !traits.is_job) at_work.insert(step.service);
+        if (adding.contains(step.name()) && !taking.contains(step.name()) &&
+            at_work.contains(step.service))
+            enqueues.insert(step.name());
+    }
+    return enqueues;
+}
+
 }  // namespace
 
 bool contains_text(std::string_view text, std::string_view part) {
@@ -243,6 +319,15 @@ KnownPlaces places_in(const Record& baseline, const Record& trial) {
     for (const Record* const record : {&baseline, &trial})
         for (const ChangedRow& row : record->application.value().changes)
             places.compared.insert(row.table);
+    const ApplicationResult& result = trial.application.value();
+    for (const TableDifference& each : result.differences) places.damaged.insert(each.table);
+    if (!result.request_failure.empty() && !result.differences.empty() &&
+        std::ranges::all_of(result.changes, is_named_like_bookkeeping, &ChangedRow::table))
+        for (const ChangedRow& row : result.changes) places.damaged.insert(row.table);
+    for (const Assumption& each : result.assumptions)
+        if (claim_in(each.claim)->claim == Claim::best_effort)
+            places.best_effort.push_back(each.table);
+    places.enqueues = enqueues_in(baseline);
     for (const Event& event : baseline.events) {
         if (event.server != "Redis" || !pops(word_at(event.what, 0))) continue;
         // A pop from several lists names the one in its reply.
@@ -272,6 +357,7 @@ std::vector<Action> actions_of(const Record& record, std::uint32_t message,
     }
     number_attempts(record, actions);
     for (Action& action : actions) find_commit(action, actions, knows_rows ? &rows : nullptr);
+    mark_harmless(actions, places, record.application.has_value());
     return actions;
 }
 

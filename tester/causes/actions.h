@@ -26,7 +26,9 @@ struct Action {
         commit,
         rollback,
         /// Such as the bookkeeping of a job library.
-        other
+        other,
+        /// No cause depends on it: a metric, the load of a script, or a resend that does nothing.
+        harmless
     };
 
     const Event* event = nullptr;
@@ -46,6 +48,8 @@ struct Action {
     std::optional<std::size_t> commit = {};
     /// Only in an application.
     std::vector<const Write*> rows = {};
+    /// The client has sent it again at once, which has changed nothing.
+    bool was_resent = false;
 
     /// It only marks where a fault fired. If the step was executed, it has another action too.
     bool is_fault() const { return event->fault.has_value(); }
@@ -75,6 +79,13 @@ struct KnownPlaces {
     std::set<std::string> compared = {};
     /// The Redis keys from which services pop, each with its service.
     std::set<std::pair<std::string, std::string>> queues = {};
+    /// The names of the steps with which a job library adds a job.
+    std::set<std::string> enqueues = {};
+    /// The tables that are wrong after the trial, and those that it has left out as best effort.
+    std::set<std::string> damaged = {};
+    std::vector<std::string> best_effort = {};
+    /// False if the work has no effect but those that are named like bookkeeping.
+    bool has_other_work = true;
 };
 KnownPlaces places_in(const Record& baseline, const Record& trial);
 

@@ -27,6 +27,8 @@ struct Repair {
     std::string_view text;
     /// Null for the default, which comes last.
     bool (*fits)(const Incident& incident, const Match& match) = nullptr;
+    /// If the cause's own title would be untrue. Such a repair is a finding of its own.
+    std::string_view title = {};
 };
 
 struct CauseRow {
@@ -49,8 +51,9 @@ CauseRows consuming_causes();
 CauseRows writing_causes();
 CauseRows retrying_causes();
 
-/// The test of a row in `writing_causes`, to which an earlier row gives way.
+/// The tests of rows in `writing_causes`, to which earlier rows give way.
 MaybeMatch marked_before_publish(const Incident& it);
+MaybeMatch two_transactions(const Incident& it);
 
 /// In the order in which they are tried, which is that of the lists above.
 const CauseRows& every_cause();

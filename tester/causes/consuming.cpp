@@ -102,8 +102,15 @@ MaybeMatch ack_before_work(const Incident& it) {
     return match_of({ack, undone.empty() ? nullptr : undone.front()});
 }
 
+/// The job is in no list then, although a library may keep its record.
+bool is_lost_with_pop(const Incident& it) {
+    return it.breaks(Promise::none_stuck) && it.fault() != nullptr && !it.is_redelivered() &&
+           it.attempt().size() == 1 && it.attempt().front()->is(Action::Kind::fetch) &&
+           it.attempt().front()->verb().ends_with("POP");
+}
+
 MaybeMatch ack_on_fetch(const Incident& it) {
-    if (!is_gone_unfinished(it) || is_on_kafka(it, {})) return {};
+    if (!(is_gone_unfinished(it) || is_lost_with_pop(it)) || is_on_kafka(it, {})) return {};
     const Action* const fetch = first_of(it.attempt(), Action::Kind::fetch);
     const auto is_for_its_broker = [&](const Action& each) {
         return each.event->server == fetch->event->server &&
@@ -130,7 +137,12 @@ bool is_never_retried(const Incident& it) {
     if (!it.is_error() || !is_harmed || it.has_failed_request() || it.is_redelivered())
         return false;
     const Action& fault = *it.fault();
-    if (fault.traits.is_unconfirmed || it.has_fault({"request retried"})) return false;
+    const auto is_resent = [&](const Action& each) {
+        return each.step == fault.step && each.was_resent;
+    };
+    if (fault.traits.is_unconfirmed || it.was_retried() ||
+        first_of(it.attempt(), is_resent) != nullptr)
+        return false;
     const auto is_alike = [&](const Action& each) { return each.is_like(fault); };
     const auto is_other_run = [&](const Action& each) {
         return is_alike(each) && each.step != fault.step;
@@ -252,6 +264,15 @@ MaybeMatch short_timeout(const Incident& it) {
                         fetches.front()->step.service == fetches.back()->step.service &&
                         !is_on_kafka(it, {}),
                     it);
+}
+
+bool has_had_several_deliveries(const Incident& it, const Match& /*match*/) {
+    const Action* const fetch = first_of(it.attempt(), Action::Kind::fetch);
+    const auto is_alike = [&](const Action& each) {
+        return fetch != nullptr && each.is(Action::Kind::fetch) && each.is_like(*fetch);
+    };
+    return those_of(it.trial(), is_alike).size() >
+           std::max<std::size_t>(1, those_of(it.baseline(), is_alike).size());
 }
 
 bool has_raised_in_celery(const Incident& it, const Match& /*match*/) {
@@ -379,9 +400,19 @@ CauseRows consuming_causes() {
                      {"Check the result of {0}. After an error, stop the job without acknowledging "
                       "it or marking it as done, and have it retried.{caution}"}}},
         {.name = "no-retry",
-         .title = "{service} gives up a job after one failure",
+         .title = "{service} gives up a job after its first delivery",
          .test = no_retry,
-         .repairs = {{retry_in_celery, has_raised_in_celery},
+         .repairs = {{"Add interval to the job's Retry, such as interval=[10, 60, 600]. Without "
+                      "it, RQ makes all attempts at once. Such a job needs a worker with "
+                      "--with-scheduler.",
+                      [](const Incident& it, const Match& match) {
+                          return it.uses("RQ") && has_had_several_deliveries(it, match);
+                      }},
+                     {"Wait longer before each further attempt, so that the attempts together "
+                      "outlast an outage. If giving up is intended, store this with --accept.",
+                      has_had_several_deliveries,
+                      "{service} uses up the attempts of a job before the failure has passed"},
+                     {retry_in_celery, has_raised_in_celery},
                      {retry_in_rq, [](const Incident& it, const Match&) { return it.uses("RQ"); }},
                      {"Add the job with attempts and backoff, because BullMQ does not retry a job "
                       "that has thrown.{caution}",
@@ -399,7 +430,7 @@ CauseRows consuming_causes() {
                       "attempts.{caution} If giving up is intended, store this with --accept."}},
          .lesson = "dead-letter"},
         {.name = "no-takeover",
-         .title = "nobody takes over a job that {service} has begun and not finished",
+         .title = "nobody takes over a job that {service} has taken and not finished",
          .test = no_takeover,
          .repairs =
              {{"The job comes again, but {0} finds it marked as begun, so it is skipped. Skip only "

@@ -100,8 +100,13 @@ std::optional<Diagnosis> diagnose(const Violation& violation,
         const auto repair =
             std::ranges::find_if(row.repairs.begin(), row.repairs.end() - 1,
                                  [&](const Repair& each) { return each.fits(incident, match); });
-        return Diagnosis{.id = {std::string(row.name), match.service},
-                         .title = filled_in(row.title, match, incident),
+        // A library's repair may come first, and must not change which bug it is.
+        const auto titled = std::ranges::find_if(row.repairs, [&](const Repair& each) {
+            return !each.title.empty() && each.fits(incident, match);
+        });
+        const std::string_view variant = titled == row.repairs.end() ? "" : titled->title;
+        return Diagnosis{.id = {std::string(row.name), match.service, std::string(variant)},
+                         .title = filled_in(variant.empty() ? row.title : variant, match, incident),
                          .repair = filled_in(repair->text, match, incident),
                          .lesson = std::string(row.lesson),
                          .steps = baseline_steps(match.steps, incident)};

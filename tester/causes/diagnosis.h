@@ -14,6 +14,8 @@ namespace redeliver::tester {
 struct CauseId {
     std::string name = {};
     std::string service = {};
+    /// Set if the repair has a title of its own, which makes it another bug.
+    std::string variant = {};
     friend auto operator<=>(const CauseId&, const CauseId&) = default;
 };
 

@@ -38,27 +38,30 @@ Actions attempt_of(const Action& action, const Actions& all) {
 
 Incident::Incident(const Violation& violation, std::set<std::string> libraries)
     : violation_(violation), libraries_(std::move(libraries)) {
-    const KnownPlaces places = places_in(violation.baseline, record());
+    KnownPlaces places = places_in(violation.baseline, record());
     const std::uint32_t message = std::max(breach().message, 1U);
+    places.has_other_work =
+        std::ranges::any_of(actions_of(violation.baseline, message, places), &Action::is_effect);
     trial_storage_ = actions_of(record(), message, places);
     baseline_storage_ = actions_of(violation.baseline, message, places);
     // Half a job would show causes that are none.
     if (baseline_storage_.size() > most_actions / 2) return;
-    for (const Action& each : baseline_storage_) baseline_.push_back(&each);
-    for (const Action& each : trial_storage_)
-        if (!each.is_fault())
-            trial_.push_back(&each);
-        else if (fault_ == nullptr || !plan().then.empty())
-            fault_ = &each;
+    for (const Action& each : baseline_storage_)
+        if (each.kind != Action::Kind::harmless) baseline_.push_back(&each);
+    for (const Action& each : trial_storage_) {
+        if (each.is_fault() && (fault_ == nullptr || !plan().then.empty())) fault_ = &each;
+        if (!each.is_fault() && each.kind != Action::Kind::harmless) trial_.push_back(&each);
+    }
     repeated_ = find_repeated();
     if (fault_ == nullptr) return;
     for (const Event& event : record().events)
         if (event.kind == Event::Kind::resumed && event.who == fault_->event->who)
             release_ = &event;
     attempt_ = attempt_of(*fault_, trial_);
-    const Action* usual =
-        first_of(baseline_, [&](const Action& each) { return each.step == fault_->step; });
-    if (usual == nullptr) usual = in_baseline(attempt_.empty() ? *fault_ : *attempt_.front());
+    const auto same = std::ranges::find(baseline_storage_, fault_->step, &Action::step);
+    const Action* const usual = same != baseline_storage_.end()
+                                    ? &*same
+                                    : in_baseline(attempt_.empty() ? *fault_ : *attempt_.front());
     if (usual != nullptr) job_ = attempt_of(*usual, baseline_);
 }
 
@@ -68,6 +71,13 @@ const Action* Incident::in_baseline(const Action& action) const {
     const Action* const same =
         first_of(alike, [&](const Action& each) { return each.statement() == action.statement(); });
     return same != nullptr || alike.empty() ? same : alike.front();
+}
+
+const Action* Incident::commit_of(const Action& action) const {
+    const Action* const usual = in_baseline(action);
+    return usual != nullptr && usual->commit > usual->index
+               ? &baseline_storage_.at(usual->commit.value())
+               : nullptr;
 }
 
 bool Incident::has_fault(std::initializer_list<std::string_view> names) const {

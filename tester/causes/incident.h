@@ -43,6 +43,8 @@ public:
     const Actions& baseline() const { return baseline_; }
     /// The baseline's action for one of the trial, or null.
     const Action* in_baseline(const Action& action) const;
+    /// The baseline's COMMIT of that action. Null if it commits itself.
+    const Action* commit_of(const Action& action) const;
 
     /// Where the last fault first fired. Null if that was at no step.
     const Action* fault() const { return fault_; }
@@ -66,6 +68,8 @@ public:
     Actions later_attempts() const;
     bool is_redelivered() const;
     bool has_failed_request() const;
+    /// A plan with a retry has one only if the request fails.
+    bool was_retried() const { return has_retry(record()); }
 
     /// The violation is about work that is missing.
     bool lacks_work() const;

@@ -107,6 +107,12 @@ CauseRows living_causes() {
          .repairs =
              {{keep_subscription,
                [](const Incident& it, const Match&) { return it.uses("Spring Data Redis"); }},
+              {"The connection stays open when the broker closes a channel or cancels a consumer. "
+               "Watch for both, and consume again or exit.",
+               [](const Incident& it, const Match&) {
+                   return it.has_fault({"timed out", "cancelled"});
+               },
+               "{service} does not consume again after the broker has ended its consumer"},
               {"Create the queue or the consumer group again when the broker reports that it is "
                "missing, and not only at start-up.",
                [](const Incident& it, const Match&) { return it.has_fault({"empty restart"}); }},
@@ -123,11 +129,6 @@ CauseRows living_causes() {
                "connection. If a library does the recovery, try its latest version.",
                [](const Incident& it, const Match&) {
                    return it.has_fault({"break during recovery"});
-               }},
-              {"The connection stays open when the broker closes a channel or cancels a consumer. "
-               "Watch for both, and consume again or exit.",
-               [](const Incident& it, const Match&) {
-                   return it.has_fault({"timed out", "cancelled"});
                }},
               {"Catch connection errors around the consumer loop, reconnect, and subscribe again. "
                "Or exit, so that a supervisor restarts the process. If a library runs the loop, "

@@ -21,11 +21,41 @@ const Action* rival_write(const Incident& it, const Action& action) {
     });
 }
 
+bool is_locking_read(const Action& read) {
+    return contains_text(read.statement(), "for update") && !read.found_nothing();
+}
+
+/// True if the rows or their keys are not known.
+bool may_be_same_row(const Action& one, const Action& other) {
+    const auto key_of = [](const Write* write) {
+        Row key = write->after ? *write->after : write->before.value();
+        std::erase_if(
+            key, [&](const auto& cell) { return std::ranges::count(write->key, cell.first) == 0; });
+        return key;
+    };
+    return one.rows.empty() || other.rows.empty() ||
+           std::ranges::find_first_of(one.rows, other.rows, {}, key_of, key_of) != one.rows.end();
+}
+
+/// Whether another attempt has changed a row of this write while the fault held its attempt.
+bool has_rival_in_row(const Incident& it, const Action& write) {
+    return first_of(it.trial(), [&](const Action& each) {
+               return each.is_effect() && each.shares_target(write) && it.is_during_hold(each) &&
+                      may_be_same_row(each, write);
+           }) != nullptr;
+}
+
 /// The reads of the held attempt whose results are out of date when it goes on, the latest first.
 Actions stale_reads(const Incident& it) {
     Actions reads = those_of(it.attempt(), [&](const Action& each) {
-        return each.is(Action::Kind::read) && each.index < it.fault()->index &&
-               rival_write(it, each) != nullptr;
+        if (!each.is(Action::Kind::read) || each.index > it.fault()->index) return false;
+        // A lock has ended only if the rival could change the very row that it was taken for.
+        const auto is_contested = [&](const Action& write) {
+            return write.index > each.index && write.shares_target(each) &&
+                   has_rival_in_row(it, write);
+        };
+        return is_locking_read(each) ? first_of(it.done(), is_contested) != nullptr
+                                     : rival_write(it, each) != nullptr;
     });
     std::ranges::reverse(reads);
     return reads;
@@ -43,7 +73,7 @@ MaybeMatch stale_read_of_rival(const Incident& it) {
         if (held->index > it.fault()->index || !is_committed_after_hold(it, *held)) continue;
         const Action* const read = first_of(it.trial(), [&](const Action& each) {
             return each.is(Action::Kind::read) && it.is_during_hold(each) &&
-                   each.shares_target(*held);
+                   each.shares_target(*held) && !is_locking_read(each);
         });
         const Action* const write = first_of(it.trial(), [&](const Action& each) {
             return read != nullptr && each.shares_target(*read) && each.commit > held->commit &&
@@ -140,10 +170,15 @@ MaybeMatch lost_update(const Incident& it) {
     for (const Action* const read : stale_reads(it))
         for (const Action* const write : it.done())
             if (write->shares_target(*read) && is_committed_after_hold(it, *write) &&
-                overwrites(*write))
+                overwrites(*write) && has_rival_in_row(it, *write))
                 return match_of({read, write});
     MaybeMatch found = stale_read_of_rival(it);
-    return found && overwrites(*found->steps.back()) ? found : MaybeMatch();
+    if (!found || !overwrites(*found->steps.back())) return {};
+    const auto is_overwritten = [&](const Action& held) {
+        return held.shares_target(*found->steps.back()) &&
+               may_be_same_row(held, *found->steps.back());
+    };
+    return first_of(it.done(), is_overwritten) != nullptr ? found : MaybeMatch();
 }
 
 MaybeMatch check_then_act(const Incident& it) {
@@ -189,8 +224,7 @@ bool races_on_mongodb(const Incident& /*it*/, const Match& match) {
 }
 
 bool locks_its_read(const Incident& /*it*/, const Match& match) {
-    const Action& read = *match.steps.front();
-    return contains_text(read.statement(), "for update") && !read.found_nothing();
+    return is_locking_read(*match.steps.front());
 }
 
 constexpr std::string_view keep_the_lock =

@@ -178,7 +178,8 @@ const Action* skipping_mark(const Incident& incident) {
     const Action* const lookup = first_of(incident.later_attempts(), [&](const Action& each) {
         return each.shares_target(*mark) && !each.is_poll() && !incident.is_during_hold(each);
     });
-    if (lookup == nullptr) return nullptr;
+    // A client that resends the command finds its own mark.
+    if (lookup == nullptr) return mark->was_resent ? mark : nullptr;
     const auto is_work = [&](const Action& each) {
         return each.is_effect() && !each.shares_target(*mark);
     };
@@ -223,6 +224,11 @@ CauseRows retrying_causes() {
                      {"Write this mark only after the work is committed, or drop it. A duplicate "
                       "is then stopped only by a unique key in the transaction of {1}.",
                       is_in_two_servers},
+                     {"Check the mark, set it and send {1} in one script, so that both are stored "
+                      "or neither is.",
+                      [](const Incident&, const Match& match) {
+                          return repeats_on(match, "Redis");
+                      }},
                      {"Write the mark in the same transaction as {1}, so that both are stored or "
                       "neither is."}},
          .lesson = "mark-first"},

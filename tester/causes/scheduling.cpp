@@ -70,7 +70,9 @@ MaybeMatch error_ends_schedule(const Incident& it) {
 }
 
 MaybeMatch run_repeats_work(const Incident& it) {
-    if (!is_scheduled_run(it) || it.fault() == nullptr || it.repeated().empty()) return {};
+    if (!is_scheduled_run(it) || it.fault() == nullptr || it.repeated().empty() ||
+        two_transactions(it))
+        return {};
     return match_of({it.repeated().front()});
 }
 
@@ -83,7 +85,11 @@ MaybeMatch run_not_resumed(const Incident& it) {
         return each.index < it.fault()->index || each.step == it.fault()->step;
     });
     const Action* const missing = first_of(it.baseline(), [&](const Action& each) {
-        return each.is_effect() && it.damage_at(each) != nullptr;
+        const auto is_alike = [&](const Action& other) {
+            return other.is_effect() && other.is_like(each);
+        };
+        return each.is_effect() && it.damage_at(each) != nullptr &&
+               those_of(it.trial(), is_alike).size() < those_of(it.baseline(), is_alike).size();
     });
     return missing != nullptr ? match_of({missing, done.empty() ? nullptr : done.back()})
                               : MaybeMatch();

@@ -25,8 +25,7 @@ MaybeMatch unconfirmed_publish(const Incident& it) {
                                }) != nullptr;
     if (publish->traits.is_unconfirmed)
         return goes_on || !has_committed ? match_of({publish}) : MaybeMatch();
-    return !has_committed && it.has_stopped() && !it.has_fault({"request retried"}) &&
-                   !it.is_redelivered()
+    return !has_committed && it.has_stopped() && !it.was_retried() && !it.is_redelivered()
                ? match_of({publish})
                : MaybeMatch();
 }
@@ -115,23 +114,31 @@ bool is_in_one_store(const Match& gap) {
     return next.is(Action::Kind::write) && next.event->server == gap.steps.front()->event->server;
 }
 
+/// The commit between the two steps may hide in a helper.
+MaybeMatch with_commit(const Incident& it, Match gap) {
+    if (const Action* const commit = it.commit_of(*gap.steps.front())) gap.steps.push_back(commit);
+    return gap;
+}
+
 MaybeMatch no_outbox(const Incident& it) {
     MaybeMatch gap = gap_in(it);
     if (!gap || is_in_one_store(*gap) || skipping_mark(it) != nullptr) return {};
     // A key in Redis before the real change is a counter, a lock or a cache.
     const bool is_real_change = gap->steps.front()->event->server != "Redis" ||
                                 gap->steps.back()->is(Action::Kind::publish);
-    return is_real_change && !gap->steps.front()->rows.empty() ? gap : MaybeMatch();
+    return is_real_change && !gap->steps.front()->rows.empty() ? with_commit(it, *gap)
+                                                               : MaybeMatch();
 }
 
-/// A job reads its own row, commits the work, and only then commits that row's progress.
+/// A job, a run or a request reads its own row, commits the work, and only then commits that row's
+/// progress.
 MaybeMatch progress_apart(const Incident& it) {
     if (it.repeated().empty() || it.fault() == nullptr || it.has_fault({"requests overlap"}))
         return {};
     const Action* const work = first_of(it.job(), [&](const Action& each) {
         return each.is(Action::Kind::write) && each.is_like(*it.repeated().front());
     });
-    if (work == nullptr || !work->traits.is_job) return {};
+    if (work == nullptr) return {};
     const Action* const progress = first_of(it.job(), [&](const Action& each) {
         const auto is_looked_up = [&](const Action& other) {
             return other.index < work->index && other.shares_target(each);
@@ -150,18 +157,6 @@ MaybeMatch progress_apart(const Incident& it) {
             .size();
     };
     return committed(work) > committed(progress) ? match_of({work, progress}) : MaybeMatch();
-}
-
-MaybeMatch two_transactions(const Incident& it) {
-    if (key_after_work(it) || skipping_mark(it) != nullptr) return {};
-    MaybeMatch found = gap_in(it);
-    if (!found || !is_in_one_store(*found)) found = progress_apart(it);
-    if (!found) return {};
-    // The commit between them may hide in a helper.
-    const Action* const first = it.in_baseline(*found->steps.front());
-    if (first != nullptr && first->commit > first->index)
-        found->steps.push_back(it.baseline().at(first->commit.value()));
-    return found;
 }
 
 MaybeMatch expiry_apart(const Incident& it) {
@@ -191,6 +186,13 @@ MaybeMatch marked_before_publish(const Incident& it) {
     if (!gap || gap->steps.back()->is(Action::Kind::write)) return {};
     const Action& start = *it.attempt().front();
     return start.is_poll() && start.shares_target(*gap->steps.front()) ? gap : MaybeMatch();
+}
+
+MaybeMatch two_transactions(const Incident& it) {
+    if (key_after_work(it) || skipping_mark(it) != nullptr) return {};
+    MaybeMatch found = gap_in(it);
+    if (!found || !is_in_one_store(*found)) found = progress_apart(it);
+    return found ? with_commit(it, *found) : found;
 }
 
 CauseRows writing_causes() {
@@ -250,7 +252,7 @@ CauseRows writing_causes() {
          .repairs = {{"Both go to the same Redis, so send them together in MULTI or in a script.",
                       [](const Incident&, const Match& match) {
                           return match.steps.front()->event->server ==
-                                 match.steps.back()->event->server;
+                                 match.steps.at(1)->event->server;
                       }},
                      {"Record what is still to do in an outbox table, in the transaction of {0}. "
                       "Let a relay send {1}, and mark the row only after that is confirmed. It can "

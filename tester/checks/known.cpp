@@ -9,6 +9,7 @@
 #include "scenarios/json/as_saved.h"
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
+#include "tester/endings/questions.h"
 
 namespace redeliver::tester {
 namespace {
@@ -254,7 +255,11 @@ std::string KnownBreaches::text(int fault_generation) const {
     else if (fault_generation == 2)
         text += "version 2\n";
     for (const auto& [rule, line] : all_) text += rule.text() + "\n";
-    for (const auto& [claim, is_true] : answers_) text += answer_line(claim, is_true) + "\n";
+    for (const auto& [claim, is_true] : answers_) {
+        // It hides too much to be given unread.
+        if (claim_in(claim)->claim == Claim::best_effort) text += "# ";
+        text += answer_line(claim, is_true) + "\n";
+    }
     return text + endings_.text();
 }
 

@@ -6,6 +6,7 @@
 
 #include "tester/effects/effect_counter.h"
 #include "tester/effects/increments.h"
+#include "tester/endings/best_effort.h"
 #include "tester/messages/message_template.h"
 #include "tester/messages/message_tracker.h"
 #include "tester/messages/request_history.h"
@@ -13,6 +14,8 @@
 
 namespace redeliver::tester {
 namespace {
+
+constexpr std::string_view disputed_words = "a message is repeated or missing in";
 
 bool is_call(const EffectPlace& place) { return place.kind == EffectPlace::Kind::call; }
 
@@ -29,6 +32,15 @@ bool counts_attempts(const EffectPlace& place) {
             // A word must begin here: `entries` counts no tries.
             if (at == 0 || name[at - 1] < 'a' || name[at - 1] > 'z') return !is_call(place);
     return false;
+}
+
+/// A worker may well look into a set or a key, so those need the user's own answer.
+std::optional<Assumption> best_effort_for(const EffectPlace& place, const UserAnswers& answers) {
+    using Kind = EffectPlace::Kind;
+    if (place.kind == Kind::topic || place.kind == Kind::queue) return {};
+    const std::string name = is_call(place) ? place.name : "Redis " + masked(place.name);
+    const bool may_be_read = place.kind == Kind::counter || place.kind == Kind::member;
+    return (may_be_read ? best_effort_answer : best_effort_question)(answers, name);
 }
 
 std::string joined(const std::vector<EffectPlace>& places) {
@@ -72,6 +84,9 @@ EffectCounter::Places EffectCounter::candidates_for(const Group& messages, const
     if (names == Names::count) {
         leave_out([](const EffectPlace& place) { return is_for_failures(place.name); });
         leave_out(counts_attempts);
+        leave_out([&](const EffectPlace& place) {
+            return best_effort_for(place, setup_.claims).has_value();
+        });
     }
     // A queue library keeps its own records beside its queue, under the same prefix.
     leave_out([&](const EffectPlace& place) {
@@ -167,14 +182,20 @@ void EffectCounter::find_optional_places(const Tallies& tallies) {
     }
 }
 
-void EffectCounter::compare_watched(const Tallies& tallies, const Record& record) {
+void EffectCounter::compare_watched(const Tallies& tallies, Record& record) {
     disputed_.clear();
+    std::erase_if(record.assumptions,
+                  [](const Assumption& each) { return each.seen.starts_with(disputed_words); });
     for (const auto& [place, watched] : watched_) {
         const Effects shown = tallies.contains(place) ? tallies.at(place).effects : Effects();
         for (const std::uint32_t message : expected_)
             if (shown.contains(message) ? shown.at(message) > watched.most
                                         : watched.has_all && record.effects.contains(message))
                 disputed_.insert(place);
+        auto question = best_effort_for(place, setup_.claims);
+        if (!question || disputed_.erase(place) == 0) continue;
+        question->seen = fmt::format("{} {}", disputed_words, text(place));
+        record.assumptions.insert(std::move(*question));
     }
 }
 

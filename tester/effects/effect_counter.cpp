@@ -47,6 +47,10 @@ EffectCounter::EffectCounter(Setup setup, std::optional<ShellCommand> command,
     : setup_(std::move(setup)), command_(std::move(command)), servers_(std::move(servers)) {
     if (setup_.effects_output) pattern_ = compile_pattern(*setup_.effects_output);
     if (setup_.effects_in) setup_.effects_in = without_path_ids(*setup_.effects_in);
+    // Questions and --ignore write the same keys as `Redis paid:*`.
+    if (constexpr std::string_view redis = "Redis ";
+        setup_.effects_in && setup_.effects_in->starts_with(redis))
+        setup_.effects_in = replaced(setup_.effects_in->substr(redis.size()), "*", "{}");
     if (!command_ && !pattern_ && !setup_.compares_data()) increments_ = Increments::in(servers_);
 }
 

@@ -94,7 +94,7 @@ private:
     Places candidates(const Tallies& tallies, Names names = Names::count) const;
     Places candidates_for(const Group& messages, const Tallies& tallies, Names names) const;
     void find_optional_places(const Tallies& tallies);
-    void compare_watched(const Tallies& tallies, const Record& record);
+    void compare_watched(const Tallies& tallies, Record& record);
     void fill_in(const Tallies& tallies, const Places& places, Record& record);
     void refuse_ambiguity(const Tallies& tallies, const Places& places) const;
     void list_unchecked(const Tallies& tallies);

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "model/redis/wire/protocol.h"
+#include "tester/endings/best_effort.h"
 #include "tester/endings/job_libraries.h"
 #include "tester/endings/questions.h"
 #include "tester/messages/request_history.h"
@@ -160,7 +161,10 @@ void OtherWrites::check(std::size_t messages, std::uint32_t suspect, Record& rec
         const std::int64_t total = counts_.contains(source) ? counts_.at(source).total() : 0;
         const std::int64_t usual = per_message * static_cast<std::int64_t>(messages);
         if (total <= usual) continue;
-        const std::string claim = claim_text(Claim::written_twice, source.place);
+        const std::string claim =
+            best_effort_answer(setup_.claims, source.place)
+                .value_or(Assumption{.claim = claim_text(Claim::written_twice, source.place)})
+                .claim;
         const std::string_view key =
             std::string_view(source.place)
                 .substr(source.place.starts_with(redis_mark) ? redis_mark.size() : 0);

@@ -72,13 +72,6 @@ std::string short_text(const Cell* cell) {
     return quoted_if_needed(scenarios::printable(general_text(*cell), longest), " ");
 }
 
-bool only_stamps(const RowPattern& row) {
-    return row.operation == Operation::update &&
-           std::ranges::all_of(row.cells, [](const auto& each) {
-               return each.second.example().writes == 0 || is_time_stamp(each.second.example());
-           });
-}
-
 /// The baselines agree on the column, and never pass through this value: `status=expired`, or a
 /// time in `cancelled_at`.
 bool is_new_state(const Reference& reference, const std::string& table, const std::string& column,
@@ -137,7 +130,7 @@ std::optional<Explanation> Bookkeeping::assume(Claim claim, const Subject& subje
     // After a no, the same difference must not come back as a question in other words.
     const bool is_settled = std::ranges::any_of(every_claim(), [&](const ClaimInfo& other) {
         const auto answer = answers->find(claim_text(other.claim, place));
-        return answer != answers->end() && !answer->second;
+        return answer != answers->end() && !answer->second && other.claim != Claim::best_effort;
     });
     if (!(answers->contains(text) ? answers->at(text) : is_suggested && !is_settled)) return {};
     return Explanation{.assumptions = {{table, text, fmt::format("{} {}", place, seen)}}};

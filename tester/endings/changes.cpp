@@ -113,9 +113,16 @@ const Column& declared(const Write& write, const std::string& column) {
 }
 
 bool is_ignored(const IgnoreList& list, const std::string& name) {
+    const auto matches = [](const std::string& pattern, const std::string& text) {
+        return pattern == text || text.starts_with(pattern + ".") ||
+               ::fnmatch(pattern.c_str(), text.c_str(), FNM_NOESCAPE) == 0;
+    };
     return std::ranges::any_of(list, [&](const std::string& pattern) {
-        return pattern == name || name.starts_with(pattern + ".") ||
-               ::fnmatch(pattern.c_str(), name.c_str(), FNM_NOESCAPE) == 0;
+        // No table has a colon in its name, so such a key needs no "Redis".
+        constexpr std::string_view redis = "Redis ";
+        return matches(pattern, name) || (name.starts_with(redis) && !pattern.starts_with(redis) &&
+                                          pattern.find(':') != std::string::npos &&
+                                          matches(pattern, name.substr(redis.size())));
     });
 }
 

@@ -58,6 +58,7 @@ public:
             match(table);
             explain(table);
         }
+        leave_out_best_effort();
         if (circumstances_.has_failed || circumstances_.was_retried) excuse_failed_attempt();
         for (auto& [name, table] : tables_) {
             for (const Change* const change : table.found)
@@ -68,6 +69,7 @@ public:
         if (circumstances_.has_failed) excuse_failed_request();
         for (const auto& [rule, what] : explained_.rules) excuse(result_, rule, what);
         result_.assumptions = std::move(explained_.assumptions);
+        result_.assumptions.merge(best_effort_);
         for (const DetailDifference& hash : wrong_hashes_)
             add_detail(result_, reference_.roles().ignored, hash);
         return std::move(result_);
@@ -202,6 +204,33 @@ private:
         std::erase_if(table.extra, [&, count = table.extra.size()](const Change* change) {
             return explained_.add(bookkeeping_.of_extra(*change, count));
         });
+    }
+
+    void leave_out_best_effort() {
+        const BestEffort& places = circumstances_.best_effort;
+        const bool lacks_work = std::ranges::any_of(tables_, [&](const auto& each) {
+            return !places.contains(each.first) && !each.second.missing.empty();
+        });
+        // A request that fails before its work is done should have written nothing here either.
+        const bool should_be_empty = circumstances_.has_failed && lacks_work;
+        for (auto [place, assumption] : places) {
+            const auto found = tables_.find(place);
+            if (found == tables_.end()) continue;
+            const Table& table = found->second;
+            if (!should_be_empty && table.missing.empty() && table.extra.empty()) continue;
+            assumption.seen = fmt::format("{} {}", place,
+                                          should_be_empty         ? "is written by a failed request"
+                                          : table.extra.empty()   ? "lacks a write of the baseline"
+                                          : table.missing.empty() ? "has an extra write"
+                                                                  : "has other values");
+            std::erase_if(explained_.assumptions,
+                          [&](const Assumption& each) { return each.table == found->first; });
+            std::erase_if(result_.same,
+                          [&](const RowDifference& row) { return row.table == found->first; });
+            if (!should_be_empty || !table.found.empty())
+                best_effort_.insert(std::move(assumption));
+            tables_.erase(found);
+        }
     }
 
     std::vector<const Change*> all_of(std::vector<const Change*> Table::*list) const {
@@ -359,6 +388,7 @@ private:
     std::map<std::pair<std::string, std::string>, std::string> varying_;
     Bookkeeping bookkeeping_{reference_, trial_, circumstances_};
     Explanation explained_;
+    std::set<Assumption> best_effort_;
     Comparison result_;
 };
 
@@ -412,6 +442,16 @@ Comparison compare(const Reference& reference, const TrialWrites& trial,
     Comparison result = compare_changes(reference, trial, changes, circumstances);
     account_for_writes(reference, own, counts, changes, result);
     reference.details().compare(trial, counts, result);
+    for (auto [place, assumption] : circumstances.best_effort) {
+        const auto expiry = std::ranges::find(result.differences, table_of(Detail::expiry, place),
+                                              &TableDifference::table);
+        if (expiry == result.differences.end()) continue;
+        assumption.seen = expiry->sentence;
+        result.assumptions.insert(std::move(assumption));
+        result.differences.erase(expiry);
+        std::erase_if(result.changes,
+                      [&, &key = place](const ChangedRow& row) { return row.table == key; });
+    }
     return result;
 }
 

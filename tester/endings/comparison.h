@@ -3,6 +3,7 @@
 #include <map>
 #include <vector>
 
+#include "tester/endings/best_effort.h"
 #include "tester/endings/reference.h"
 #include "tester/endings/rules.h"
 #include "tester/history/ending.h"
@@ -23,6 +24,8 @@ struct Circumstances {
     const UserAnswers* answers = nullptr;
     /// See `Record::literal`.
     bool is_literal = false;
+    /// A difference in one of these places is only an assumption.
+    BestEffort best_effort = {};
 };
 
 /// How a trial differs from the reference.

@@ -189,13 +189,14 @@ void Details::compare_answer(const Answer& answer, const TrialWrites& trial,
         table_of(Detail::answer, fmt::format("request {}", answer.request + 1));
     std::vector<std::string> others;
     if (!known.statuses.contains(answer.status))
-        others.push_back(fmt::format("its status ({})", answer.status));
+        others.push_back(fmt::format("status {} in place of {}", answer.status,
+                                     fmt::join(known.statuses, " or ")));
     constexpr std::size_t most_names = 3;
     for (const auto& [column, value] : known.common.cells) {
         if (answer.status >= first_client_error || others.size() == most_names) break;
         const auto found = answer.cells.find(column);
         if (found == answer.cells.end() || (value && lasting_value(found->second, trial) != *value))
-            others.push_back(column == "value" ? "its body" : column);
+            others.push_back("another " + (column == "value" ? "body" : column));
     }
     const IdsByColumn stored = known.ids.empty() ? IdsByColumn() : ids_of_new_rows(trial);
     for (const AnswerId& id : known.ids) {
@@ -206,7 +207,7 @@ void Details::compare_answer(const Answer& answer, const TrialWrites& trial,
             continue;
         const std::string_view word = word_like(answer, id.column, id.example, id.word);
         if (word.empty() && others.empty() && known.common.cells.contains(id.column))
-            others.push_back(id.column);
+            others.push_back("another " + id.column);
         if (word.empty() ||
             std::ranges::find_first_of(id.sources, columns_with(stored, word)) != id.sources.end())
             continue;
@@ -216,7 +217,8 @@ void Details::compare_answer(const Answer& answer, const TrialWrites& trial,
                     fmt::format("the answer has an id that no new row of {} has", place)});
     }
     if (!others.empty() && !is_ignored(ignored_, table))
-        excuse(result, Rule::other_answer, fmt::format("{}", fmt::join(others, ", ")));
+        excuse(result, Rule::other_answer,
+               fmt::format("the {} has {}", table, fmt::join(others, ", ")));
 }
 
 void Details::compare_headers(const Write& call, const TrialWrites& trial,

@@ -74,6 +74,14 @@ constexpr std::array claim_table = {
               .names = "",
               .question = "Can you rule out that a failed request is sent again?",
               .generation = 6},
+    ClaimInfo{.claim = Claim::best_effort,
+              .words = "is best effort",
+              .hides = "any lost, repeated or wrong write there",
+              .names =
+                  "metric stat statistic telemetry analytic log logentry audit auditlog trace "
+                  "span heartbeat job_run task_run cron_run scheduler_run sync_run run_history",
+              .question = "Is this only bookkeeping, which need not be exact?",
+              .generation = 6},
 };
 
 std::string in_snake_case(std::string_view name) {

@@ -19,7 +19,8 @@ enum class Claim : std::uint8_t {
     per_replica,
     unchecked,
     written_twice,
-    not_retried
+    not_retried,
+    best_effort
 };
 
 struct ClaimInfo {

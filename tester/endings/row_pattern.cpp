@@ -56,4 +56,11 @@ std::vector<RowPattern> patterns_by_shape(const std::vector<const Change*>& chan
     return patterns;
 }
 
+bool only_stamps(const RowPattern& row) {
+    return row.operation == Operation::update &&
+           std::ranges::all_of(row.cells, [](const auto& each) {
+               return each.second.example().writes == 0 || is_time_stamp(each.second.example());
+           });
+}
+
 }  // namespace redeliver::tester

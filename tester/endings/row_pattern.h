@@ -31,4 +31,7 @@ struct RowPattern {
 /// One pattern for each group of changes that differ only in numbers, ids and times.
 std::vector<RowPattern> patterns_by_shape(const std::vector<const Change*>& changes);
 
+/// Whether it is an update that changes nothing but time stamps.
+bool only_stamps(const RowPattern& row);
+
 }  // namespace redeliver::tester

@@ -154,7 +154,7 @@ constexpr std::array rule_table = {
              .sentence = "An answer may have another status or other values, unless it names a row "
                          "that does not exist.",
              .example = "A retry gets 200 in place of 201.",
-             .note = "an answer differs from the baseline's in {}"},
+             .note = "{}, which matters only if your clients rely on it"},
     RuleInfo{
         .rule = Rule::other_header,
         .name = "other-header",

@@ -1,14 +1,33 @@
 #include "tester/history/ending.h"
 
+#include <algorithm>
 #include <array>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "scenarios/json/printable.h"
 
 namespace redeliver::tester {
 namespace {
 
 constexpr std::array<std::string_view, 6> detail_prefixes = {
     "answer to ", "headers of ", "ids of ", "expiry of ", "hashes in ", "NOTIFY "};
+
+/// ` in sent_at, status`
+std::string other_columns(const TableDifference& difference) {
+    constexpr std::size_t most = 3;
+    constexpr std::size_t longest = 30;
+    std::set<std::string> columns;
+    for (const RowDifference& row : difference.details)
+        for (const auto& [column, value] : row.baseline)
+            columns.insert(scenarios::printable(column, longest));
+    if (columns.empty()) return " than the baseline";
+    const std::size_t more = columns.size() - std::min(columns.size(), most);
+    columns.erase(std::prev(columns.end(), static_cast<std::ptrdiff_t>(more)), columns.end());
+    return fmt::format(" in {}{}", fmt::join(columns, ", "),
+                       more > 0 ? fmt::format(" and {} more", more) : "");
+}
 
 }  // namespace
 
@@ -37,9 +56,9 @@ std::string difference_text(const TableDifference& difference) {
     const std::int64_t wanted = difference.baseline_rows;
     if (table == outcomes_name) return "both requests succeed, and one after the other they do not";
     if (rows == wanted && holds_messages(table)) return table + " gets a message with other values";
-    if (rows == wanted)
-        return table + (difference.kind == TableDifference::Kind::lost ? " lacks an update"
-                                                                       : " has other values");
+    if (rows == wanted && difference.kind == TableDifference::Kind::lost)
+        return table + " lacks an update";
+    if (rows == wanted) return table + " has other values" + other_columns(difference);
     if (rows < 0 || wanted < 0)
         return fmt::format("the rows of {} change by {} where the baseline has {}", table, rows,
                            wanted);

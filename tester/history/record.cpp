@@ -26,4 +26,8 @@ std::string time_text(std::chrono::milliseconds time) {
     return fmt::format("{} days", floor<days>(time).count());
 }
 
+bool has_retry(const Record& record) {
+    return std::ranges::count(record.events, retry_event, &Event::what) > 0;
+}
+
 }  // namespace redeliver::tester

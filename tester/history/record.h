@@ -148,6 +148,10 @@ struct StepTraits {
     const WorkerFault* row_of(Fault fault) const;
 };
 
+struct Record;
+/// Whether a request has failed, and was then sent again.
+bool has_retry(const Record& record);
+
 /// The result of one trial.
 struct Record {
     enum class Ending : std::uint8_t {
@@ -223,8 +227,9 @@ struct Record {
 
     /// Only in the test of an application, whose one request is message 1.
     std::optional<ApplicationResult> application = {};
-    /// The same trial with its time stamps and its bookkeeping compared, if that has another
-    /// ending. Accept files before version 9 describe this one.
+    /// The same trial as an older release has read it, if that has another ending, which an accept
+    /// file may describe. It may have one of its own. Before version 11 of that file no place was
+    /// best effort, and before version 9 time stamps and all bookkeeping were compared.
     std::shared_ptr<const Record> literal = {};
 
     std::vector<Event> events = {};

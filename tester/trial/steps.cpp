@@ -1,6 +1,8 @@
 #include "tester/trial/steps.h"
 
 #include <algorithm>
+#include <ranges>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -155,10 +157,17 @@ std::vector<Step> Steps::addresses_of(const Step& step, const Exchange& exchange
                              step.service, step.request});
         if (former != step.command) former_names.push_back(former);
     }
-    if (matches_batches_)
-        for (const std::uint32_t message : exchange.messages)
-            if (message != step.message)
-                addresses.push_back({step.command, message, 1, step.is_inferred, step.service});
+    if (!matches_batches_) return addresses;
+    std::set<std::uint32_t> batch(exchange.messages.begin(), exchange.messages.end());
+    // A COMMIT names no message, and covers all that its transaction has worked on.
+    for (const Step& earlier : trial_.record.steps | std::views::reverse | std::views::drop(1)) {
+        if (step.command != "COMMIT" || earlier.command == step.command) break;
+        if (earlier.service == step.service && !trial_.record.traits.at(earlier).is_for_broker)
+            batch.insert(earlier.message);
+    }
+    for (const std::uint32_t message : batch)
+        if (message != step.message)
+            addresses.push_back({step.command, message, 1, step.is_inferred, step.service});
     return addresses;
 }
 

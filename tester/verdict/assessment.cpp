@@ -15,7 +15,8 @@
 namespace redeliver::tester {
 namespace {
 
-enum class Reading : std::uint8_t { usual, literal };
+/// The later ones are those of older releases. See `Record::literal`.
+enum class Reading : std::uint8_t { usual, without_best_effort, literal };
 
 /// An attempt that a fault ends may have no step of its own. Any other repeats some step.
 std::size_t extra_attempts_in(const TrialPlan& plan, const Record& record, const Record& baseline) {
@@ -50,14 +51,35 @@ public:
         if (plan_.has(Fault::requests_overlap)) check_overlap();
         if (has_job_kept_failing()) check_failed_job();
         check_unfinished_work();
+        widen_assumptions();
+        name_requests();
         for (const Assumption& each : result_.assumptions)
             if (setup_.claims.contains(each.claim)) excuse(result_, Rule::answered, each.claim);
         if (setup_.horizon < model::TimeLimits().horizon) result_.short_horizon = setup_.horizon;
         add_events();
     }
 
+    bool has_best_effort() const { return has_best_effort_; }
+
 private:
     Comparison& comparison() { return result_; }
+
+    /// A yes to the wide answer also settles each narrow question about its place.
+    void widen_assumptions() {
+        for (const Assumption& each : std::exchange(result_.assumptions, {})) {
+            const Assumption wide = best_effort_answer(setup_.claims, each.table).value_or(each);
+            result_.assumptions.insert({wide.table, wide.claim, each.seen});
+        }
+    }
+
+    void name_requests() {
+        for (std::string note : std::exchange(result_.tolerated, {})) {
+            for (std::size_t i = 0; i < result_.request_names.size(); ++i)
+                note = replaced(note, fmt::format("to request {} ", i + 1),
+                                fmt::format("to {} ", result_.request_names[i]));
+            result_.tolerated.insert(std::move(note));
+        }
+    }
 
     void mark_stuck(const std::string& place) {
         record_.left = {1};
@@ -74,6 +96,12 @@ private:
 
     void compare_schedule(const TrialWrites& writes) {
         comparison() = check_schedule(references_.schedule(), writes);
+        std::erase_if(result_.differences, [&](const TableDifference& each) {
+            const auto answer = best_effort_answer(setup_.claims, each.table);
+            if (!answer || each.kind == TableDifference::Kind::lost) return false;
+            result_.assumptions.insert({answer->table, answer->claim, each.sentence});
+            return true;
+        });
         note_exited_replica();
         // The trial has no steps, so the page shows the effects.
         constexpr std::size_t most_events = 50;
@@ -94,27 +122,40 @@ private:
         std::ranges::stable_sort(record_.events, {}, &Event::at);
     }
 
-    void compare_writes(const TrialWrites& writes) {
-        const Circumstances circumstances = {
-            .has_failed = !result_.request_failure.empty(),
-            .repeatable_mails = repeatable_mails(plan_, record_, writes),
-            .was_retried = plan_.has(Fault::request_retried),
-            .has_success = !succeeded_calls(result_.calls).empty(),
-            .extra_attempts =
-                extra_attempts_in(plan_, record_, references_.baselines_of({}).back()->record),
-            .answers = &setup_.claims,
-            .is_literal = reading_ == Reading::literal};
+    /// Returns false if there is nothing to compare them with.
+    bool compare_with_reference(const TrialWrites& writes, const Circumstances& circumstances) {
         if (references_.has_baseline_order(result_))
             comparison() = compare(*reference_, writes, circumstances);
         else if (const auto orders = references_.orders_for(result_); !orders.empty())
             compare_with_orders(orders, writes, circumstances, compares_outcomes(), result_);
         else
-            return;
-        name_what_controls_excuse(writes, circumstances);
-        if (!plan_.has(Fault::requests_overlap)) result_.serial_endings.clear();
+            return false;
         if (setup_.is_scheduled)
             excuse_skipped_runs(references_.schedule(), reference_->evidence().baselines.back(),
                                 writes, result_);
+        return true;
+    }
+
+    void compare_writes(const TrialWrites& writes) {
+        const Record& baseline = references_.baselines_of({}).back()->record;
+        Circumstances circumstances = {
+            .has_failed = !result_.request_failure.empty(),
+            .repeatable_mails = repeatable_mails(plan_, record_, writes),
+            .was_retried = plan_.has(Fault::request_retried),
+            .has_success = !succeeded_calls(result_.calls).empty(),
+            .extra_attempts = extra_attempts_in(plan_, record_, baseline),
+            .answers = &setup_.claims,
+            .is_literal = reading_ == Reading::literal};
+        if (!compare_with_reference(writes, circumstances)) return;
+        // The wide answer is only for what the rules and the narrow answers leave.
+        if (reading_ == Reading::usual && !result_.ending().rows.empty()) {
+            circumstances.best_effort =
+                best_effort_places(*reference_, baseline, record_, setup_.claims);
+            has_best_effort_ = !circumstances.best_effort.empty();
+            if (has_best_effort_) compare_with_reference(writes, circumstances);
+        }
+        name_what_controls_excuse(writes, circumstances);
+        if (!plan_.has(Fault::requests_overlap)) result_.serial_endings.clear();
         if (circumstances.has_failed && result_.changes.empty() && !result_.differences.empty()) {
             // A failed request may leave nothing behind, unless one before or beside it succeeded.
             if (succeeded_calls(result_.calls).empty())
@@ -139,8 +180,10 @@ private:
         const References::Pointer used =
             calls.empty() ? reference_ : references_.order(calls).value().reference;
         if (used->evidence().controls.empty()) return;
-        const Comparison strict =
-            compare(*references_.without_controls(calls), writes, circumstances);
+        Comparison strict = compare(*references_.without_controls(calls), writes, circumstances);
+        if (setup_.is_scheduled)
+            excuse_skipped_runs(references_.schedule(), reference_->evidence().baselines.back(),
+                                writes, strict);
         for (const TableDifference& each : strict.differences)
             if (std::ranges::count(result_.differences, each.table, &TableDifference::table) == 0)
                 excuse(result_, Rule::control, each.table);
@@ -211,7 +254,8 @@ private:
         // The job may leave any values, but its repeated rows still need an answer.
         std::erase_if(result_.assumptions, [](const Assumption& each) {
             const Claim claim = claim_in(each.claim)->claim;
-            return claim != Claim::is_log && claim != Claim::row_per_attempt;
+            return claim != Claim::is_log && claim != Claim::row_per_attempt &&
+                   claim != Claim::best_effort;
         });
         comparison() = {.changes = std::move(result_.changes),
                         .excused = std::move(result_.excused),
@@ -254,6 +298,7 @@ private:
     const References& references_;
     Record& record_;
     Reading reading_;
+    bool has_best_effort_ = false;
     ApplicationResult& result_ = record_.application.value();
     References::Pointer reference_ =
         plan_.awaits_later_timers ? references_.late() : references_.baseline();
@@ -264,14 +309,19 @@ private:
 Record assess(const TrialPlan& plan, Record record, const Setup& setup,
               const References& references, const RandomCells& random_cells) {
     if (record.ending == Record::Ending::undecided) return record;
-    Record literal = {};
-    if (plan.fault) literal = record;
-    Assessment(plan, setup, references, record, Reading::usual).complete(random_cells);
+    const Record raw = plan.fault ? record : Record();
+    Assessment usual(plan, setup, references, record, Reading::usual);
+    usual.complete(random_cells);
     const ApplicationResult& result = record.application.value();
     if (!plan.fault || (result.assumptions.empty() && result.ending().rows.empty())) return record;
-    Assessment(plan, setup, references, literal, Reading::literal).complete(random_cells);
-    if (ending_in(literal) != result.ending())
-        record.literal = std::make_shared<const Record>(std::move(literal));
+    for (const Reading reading : {Reading::literal, Reading::without_best_effort}) {
+        if (reading == Reading::without_best_effort && !usual.has_best_effort()) continue;
+        Record older = raw;
+        Assessment(plan, setup, references, older, reading).complete(random_cells);
+        if (ending_in(older) == result.ending()) continue;
+        older.literal = record.literal;
+        record.literal = std::make_shared<const Record>(std::move(older));
+    }
     return record;
 }
 

@@ -21,6 +21,7 @@ add_layer_tests(tester
         effect_plan_test.cpp
         fault_choice_test.cpp
         flows_test.cpp
+        harmless_steps_test.cpp
         shared_work_test.cpp
         http_framing_test.cpp
         http_status_test.cpp

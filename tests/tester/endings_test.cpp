@@ -286,7 +286,7 @@ TEST(Endings, AnAnswerMustNameARowAndMayHaveAnotherStatus) {
     EXPECT_THAT(notes_of(assessed(reference, answered(later, later, 201))), IsEmpty());
     const Record retry = assessed(reference, answered(later, later, 200));
     EXPECT_EQ(verdict_of(retry), "");
-    EXPECT_THAT(notes_of(retry), ElementsAre(testing::HasSubstr("status (200)")));
+    EXPECT_THAT(notes_of(retry), ElementsAre(testing::HasSubstr("status 200 in place of 201")));
 }
 
 TEST(Endings, ACallMayChangeAHeaderButNotLoseIt) {

@@ -241,7 +241,7 @@ TEST_F(ReviewCommand, WhatWasNotRunOrNotComparedIsNoPass) {
     use(lines_of("lost-header"));
     EXPECT_THAT(gives(2, {"--ignore", "headers of *"}), HasSubstr("trials that were not run"));
     use(lines_of("rate-limit"));
-    EXPECT_THAT(gives(0, {"--ignore", "odrers"}), HasSubstr("odrers names nothing"));
+    EXPECT_THAT(gives(0, {"--ignore", "odrers"}), HasSubstr("): 'odrers'"));
     EXPECT_THAT(gives(2, {"--ignore", "*"}), HasSubstr("no data to compare"));
     use(replaced(lines_of("rate-limit"), R"("facts":{)",
                  R"("facts":{"own_failures":["no undo"],)"));

@@ -142,7 +142,7 @@ TEST(Questions, ANameMakesAQuestionAndOnlyAnAnswerAPass) {
     }
 }
 
-TEST(Questions, ALogMayGainARowAndNotLoseOne) {
+TEST(Questions, ALogMayGainARowAndLosesOneOnlyIfItIsBestEffort) {
     const auto line = [](int id, const char* text = "ordered") {
         return entry("audit_log", id, text);
     };
@@ -151,11 +151,54 @@ TEST(Questions, ALogMayGainARowAndNotLoseOne) {
     EXPECT_EQ(api.says({line(8)}, fails), "audit_log is a log?");
     api.setup.claims["audit_log is a log"] = true;
     EXPECT_EQ(api.says({line(8, "retried"), line(9), order(later)}), "");
+    EXPECT_EQ(api.says({order(later)}), "audit_log is best effort?");
+    api.setup.claims["audit_log is best effort"] = false;
     EXPECT_EQ(api.says({order(later)}), "LOST");
     EXPECT_EQ(api.says({line(8, "refunded"), order(later)}), "DIFFERENT");
     EXPECT_EQ(api.says({removed(line(1, "old")), line(8), order(later)}), "DIFFERENT");
     const Application logger([&](int n) { return Writes{line(n)}; });
     EXPECT_EQ(logger.says({line(8), line(9)}), "TWICE");
+}
+
+TEST(Questions, BestEffortCoversItsPlaceAndNoOther) {
+    const auto line = [](int id) { return entry("request_log", id, "201"); };
+    Application api([&](int n) { return Writes{line(n), order(n)}; });
+    api.setup.claims["request_log is best effort"] = true;
+    EXPECT_EQ(api.says({order(later)}), "");
+    EXPECT_EQ(api.says({entry("request_log", 8, "500")}, fails), "");
+    EXPECT_EQ(api.says({line(8), line(9), order(later)}), "");
+    EXPECT_EQ(api.says({line(8)}), "LOST");
+    EXPECT_EQ(api.says({order(later), order(later + 1)}), "DIFFERENT");
+}
+
+TEST(Questions, BestEffortIsOfferedOnlyForAByProductThatNobodyReads) {
+    for (const auto& [table, if_lost] :
+         {std::pair("page_stats", "page_stats is best effort?"), std::pair("pages", "LOST"),
+          std::pair("audit_outbox", "LOST"), std::pair("Kafka audit", "LOST")}) {
+        const Application api([name = table](int n) {
+            return Writes{entry(name, n, "a"), order(n)};
+        });
+        EXPECT_EQ(api.says({order(later)}), if_lost);
+    }
+    const Application only([](int n) {
+        return Writes{entry("stats", n, ""), entry("log", n, "")};
+    });
+    EXPECT_EQ(only.says({entry("log", later, "")}), "LOST");
+
+    const Application api([](int n) { return Writes{entry("stats", n, ""), order(n)}; });
+    Record reads = record_of(trial(later, {order(later)}));
+    reads.events = {{.what = "SELECT orders",
+                     .request = R"('select * from orders join "public"."stats" using (id)')",
+                     .connection = 1}};
+    const TrialPlan plan = {.fault = PlannedFault{{"COMMIT", 1}}};
+    EXPECT_EQ(verdict_of(Verdicts(api.evidence, api.setup).assessed(plan, reads)), "LOST");
+}
+
+TEST(Questions, AnEndingFromBeforeBestEffortIsStillThere) {
+    const Application api([](int n) { return Writes{entry("stats", n, ""), order(n)}; });
+    const Record record = api.run({order(later)});
+    ASSERT_NE(record.literal, nullptr);
+    EXPECT_EQ(verdict_of(*record.literal), "LOST");
 }
 
 TEST(Questions, ACellThatTheWorkLeavesAloneNeedsNoTellingName) {
@@ -238,8 +281,9 @@ TEST(QuestionsProperty, NoAnswerHidesALostOrRepeatedWriteOfTheWork) {
                 }
             }
     }
-    // No comparison of rows offers `unchecked`, `per_replica`, `written_twice` or `not_retried`.
-    EXPECT_EQ(offered.size(), every_claim().size() - 4);
+    // No comparison of rows offers `unchecked`, `per_replica`, `written_twice` or `not_retried`,
+    // and the narrow answers are enough here, so neither is `best_effort` offered.
+    EXPECT_EQ(offered.size(), every_claim().size() - 5);
     EXPECT_GT(found, 300);
 }
 

@@ -57,7 +57,7 @@ class Endings(WithApplication):
 
     def test_file_is_named_or_compared(self):
         options = application("payout", "answer-lost")
-        self.gives(0, ["; not tested: changed files (use --compare-file): payouts.csv"], *options)
+        self.gives(0, ["- changed files (use --compare-file): payouts.csv"], *options)
         self.finds({"TWICE"}, *options, "--compare-file", "payouts.csv")
 
     def test_mail_is_unavoidable_only_until_the_next_write(self):

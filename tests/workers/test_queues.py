@@ -79,7 +79,8 @@ class RabbitMq(WithQueues):
         self.gives(0, ["passed"], *ONE, "--patience", "2", *KILLED_BEFORE, *on_rabbitmq("retries"))
 
     def test_cancelled_consumer(self):
-        self.gives(1, ["DEAF"], *ONE, "--first", "--only", "cancelled", *on_rabbitmq("ignores_cancel"))
+        texts = ["DEAF", "after the broker has ended its consumer"]
+        self.gives(1, texts, *ONE, "--first", "--only", "cancelled", *on_rabbitmq("ignores_cancel"))
 
     def test_poison(self):
         self.gives(0, ["passed"], *ONE, *POISON, *KILLED_BEFORE, *on_rabbitmq("right"))

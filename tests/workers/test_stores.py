@@ -42,7 +42,7 @@ class Postgresql(WithOriginals):
 
     def test_a_timeout_that_cannot_fire_is_named(self):
         script = psql("set idle_in_transaction_session_timeout = '5s'", "insert into orders values ('a')")
-        text = "not tested: PostgreSQL's idle_in_transaction_session_timeout"
+        text = "- PostgreSQL's idle_in_transaction_session_timeout"
         self.gives(0, [text], *schema(ORDERS), *api(script), *LOST)
 
     def test_a_restarted_sequence(self):
