@@ -84,7 +84,7 @@ void list_faults(const CampaignResult& result, const CampaignPlan& plan,
     if (result.skips_long_outages)
         add("long outages at steps, because each takes a real minute (use --with long-outage)");
     if (!left_out.empty()) add(left_out);
-    std::vector<std::string> optional;
+    Names optional;
     if (std::ranges::count(plan.optional_faults, Fault::swapped) > 0)
         gaps.push_back(
             {.kind = Gap::Kind::faults,
@@ -95,10 +95,13 @@ void list_faults(const CampaignResult& result, const CampaignPlan& plan,
         if (fault != Fault::swapped &&
             std::ranges::count(result.whole_plan, fault, &PlannedFault::fault) == 0 &&
             !plan_singles(result.baseline.points, {fault}, plan.expected).empty())
-            optional.push_back(replaced(std::string(fault.name), " ", "-"));
+            optional.insert(replaced(std::string(fault.name), " ", "-"));
     if (!optional.empty())
-        add(fmt::format("faults that need more than the default settings (use --with KIND): {}",
-                        fmt::join(optional, ", ")));
+        gaps.push_back(
+            {.kind = Gap::Kind::faults,
+             .text = "faults that need more than the default settings (use --with KIND): " +
+                     listed(optional),
+             .names = optional});
 }
 
 void list_options(const CampaignResult& result, const CampaignPlan& plan, const Setup& setup,

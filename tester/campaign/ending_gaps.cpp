@@ -36,8 +36,8 @@ std::vector<Gap> EndingEvaluator::gaps(const Baseline& baseline, const Usage& us
     if (!has_schedule)
         gaps.list(
             Kind::faults, Weight::limits_result, facts_.scheduled,
-            "what these services do at a timer beyond the horizon, which may be a scheduled job "
-            "or only a pool's clean-up (use --scheduled)");
+            "faults at the long timers that these services keep while idle, which may start a "
+            "sweeper or only clean up a pool (use --scheduled)");
     if (const auto& watch = seen().short_idle_watch)
         gaps.add(Kind::baseline, Weight::listed,
                  fmt::format("jobs that run less often than every {}, because --horizon has "

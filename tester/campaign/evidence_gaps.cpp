@@ -139,7 +139,9 @@ void GapList::add(Gap::Kind kind, Weight weight, std::string text) {
 void GapList::list(Gap::Kind kind, Weight weight, std::set<std::string> names,
                    std::string_view which) {
     if (names.erase("") > 0) names.insert("the worker");
-    if (!names.empty()) add(kind, weight, fmt::format("{}: {}", which, listed(names)));
+    if (names.empty()) return;
+    add(kind, weight, fmt::format("{}: {}", which, listed(names)));
+    all.back().names = std::move(names);
 }
 
 std::vector<Gap> evidence_gaps(const Evidence& evidence, const Setup& setup) {
@@ -159,8 +161,9 @@ std::vector<Gap> evidence_gaps(const Evidence& evidence, const Setup& setup) {
         list_probes(evidence, gaps);
     else if (const Observation* const watch = evidence.find(Purpose::schedule, 0))
         gaps.add(Gap::Kind::inputs, GapWeight::limits_result,
-                 fmt::format("requests, and jobs that have no effect within {}",
-                             time_text(length_of(watch->writes()))));
+                 fmt::format(
+                     "any request to the services, and any job that writes nothing in its first {}",
+                     time_text(length_of(watch->writes()))));
     return gaps.all;
 }
 

@@ -86,8 +86,8 @@ std::vector<Gap> survey_gaps(const Result& whole, CampaignResult& campaign) {
     gaps.list(Kind::faults, Weight::listed, not_retried,
               "retries of requests without a key (use --with request-retried)");
     gaps.list(Kind::faults, Weight::listed, alone,
-              "races of two customers, because a second run of the flow fails or is the same (use "
-              "{key} in it)");
+              "races of two customers, because a second run of the flow fails, or sends the same "
+              "request (use {key} in that)");
     gaps.list(Kind::faults, Weight::listed, survey.apart,
               "overlaps of operations that change the same table");
     if (campaign.not_sampled > 0)

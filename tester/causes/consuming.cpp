@@ -104,13 +104,19 @@ MaybeMatch ack_before_work(const Incident& it) {
 
 /// The job is in no list then, although a library may keep its record.
 bool is_lost_with_pop(const Incident& it) {
-    return it.breaks(Promise::none_stuck) && it.fault() != nullptr && !it.is_redelivered() &&
-           it.attempt().size() == 1 && it.attempt().front()->is(Action::Kind::fetch) &&
-           it.attempt().front()->verb().ends_with("POP");
+    if (!it.breaks(Promise::none_stuck) || it.attempt().empty() || it.is_redelivered())
+        return false;
+    const Action& pop = *it.attempt().front();
+    const auto may_keep_job = [&](const Action& each) {
+        return &each != &pop && each.traits.changes_broker && !each.step.is_inferred;
+    };
+    return pop.is(Action::Kind::fetch) && pop.verb().ends_with("POP") &&
+           first_of(it.attempt(), may_keep_job) == nullptr;
 }
 
 MaybeMatch ack_on_fetch(const Incident& it) {
-    if (!(is_gone_unfinished(it) || is_lost_with_pop(it)) || is_on_kafka(it, {})) return {};
+    if (is_lost_with_pop(it)) return match_of({it.attempt().front()});
+    if (!is_gone_unfinished(it) || is_on_kafka(it, {})) return {};
     const Action* const fetch = first_of(it.attempt(), Action::Kind::fetch);
     const auto is_for_its_broker = [&](const Action& each) {
         return each.event->server == fetch->event->server &&
@@ -269,7 +275,7 @@ MaybeMatch short_timeout(const Incident& it) {
 bool has_had_several_deliveries(const Incident& it, const Match& /*match*/) {
     const Action* const fetch = first_of(it.attempt(), Action::Kind::fetch);
     const auto is_alike = [&](const Action& each) {
-        return fetch != nullptr && each.is(Action::Kind::fetch) && each.is_like(*fetch);
+        return fetch != nullptr && each.is_like(*fetch);
     };
     return those_of(it.trial(), is_alike).size() >
            std::max<std::size_t>(1, those_of(it.baseline(), is_alike).size());

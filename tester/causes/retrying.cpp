@@ -189,7 +189,7 @@ const Action* skipping_mark(const Incident& incident) {
 CauseRows retrying_causes() {
     return {
         {.name = "changing-key",
-         .title = "{service} sends {0} with a different idempotency key at each attempt",
+         .title = "{service} sends {0} again with another idempotency key",
          .test = changing_key,
          .repairs = {{"Choose the message's id once, store it with the work, and send it with "
                       "every attempt. Consumers need it to drop the copy.",

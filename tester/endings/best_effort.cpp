@@ -72,8 +72,14 @@ void add_reads(const Event& event, std::set<std::string>& names) {
         }
 }
 
-bool is_by_product(const Reference& reference, const std::string& place) {
-    bool has_other_work = false;
+/// The work of such a request is its answer.
+bool only_asks(const ApplicationResult& result) {
+    const std::vector<std::string>& names = result.request_names;
+    return !names.empty() &&
+           (names.front().starts_with("GET ") || names.front().starts_with("HEAD "));
+}
+
+bool is_by_product(const Reference& reference, const std::string& place, bool has_other_work) {
     for (const RowPattern& row : reference.required()) {
         if (row.place == place) continue;
         has_other_work |= !only_stamps(row) && !is_named_like_bookkeeping(row.place);
@@ -151,7 +157,7 @@ BestEffort best_effort_places(const Reference& reference, const Record& baseline
              shows_stopped_schedule(place, reference.evidence().baselines.front(), *result.writes)))
             continue;
         if (best_effort_answer(answers, place) ||
-            (is_by_product(reference, place) && !is_read(place)))
+            (is_by_product(reference, place, only_asks(result)) && !is_read(place)))
             found.emplace(place, *answer);
     }
     return found;

@@ -177,7 +177,8 @@ void read_accept_files(Options& options, const ReadFile& read_file) {
     } else {
         // Its violations are those of an application in the same folder.
         for (const auto& [claim, is_true] : known.answers())
-            if (claim_in(claim)->claim == Claim::written_twice)
+            if (const Claim kind = claim_in(claim)->claim;
+                kind == Claim::written_twice || kind == Claim::best_effort)
                 options.known.answer(claim, is_true);
     }
 }

@@ -37,6 +37,8 @@ def serve(handle):
             self.send_response(201)
             self.end_headers()
 
+        do_GET = do_POST
+
     http.server.ThreadingHTTPServer(("127.0.0.1", 5000), Handler).serve_forever()
 
 
@@ -50,6 +52,8 @@ def orders(form):
         store = cache()
         with suppress(redis.RedisError):
             store.incr("metrics:requests")
+        if key == "prices":
+            return
         if form == "reads_counter":
             store.get("metrics:requests")
         if form == "two_writes":

@@ -60,6 +60,11 @@ class Bookkeeping(WithAnswers):
         text = (self.folder / "redeliver-accept.txt").read_text()
         self.assertIn("yes  Redis metrics:requests is best effort", text)
 
+    def test_get_that_writes_only_a_metric(self):
+        flow = "curl -sf localhost:5000/prices && curl -sf -X POST localhost:5000/{key}"
+        options = (*service("api", SCRIPT, "orders", "right"), "--flow", flow, *only("request-lost"))
+        self.assertEqual(self.answers_for(*options), [METRICS])
+
     def test_table_of_runs_hides_no_stray_commit(self):
         (line,) = self.answers_for(*billing("right"))
         self.assertEqual(line, "yes  job_runs is best effort")
