@@ -54,6 +54,7 @@ add_folder_library(tester
         causes/actions.cpp
         causes/consuming.cpp
         causes/diagnosis.cpp
+        causes/harmless.cpp
         causes/incident.cpp
         causes/living.cpp
         causes/racing.cpp

@@ -348,9 +348,15 @@ void Requests::note_write_without_step(ConnectionId id, const Worker& worker) {
 void Requests::note_other_writes(ConnectionId id) {
     const Gate::Connection& connection = trial_.gate.at(id);
     ledger_.query_results().note(connection);
+    // Another service may still be at the job of an earlier request.
+    const auto is_called_sender = [&](const Worker& each) {
+        return each.client == connection.client &&
+               trial_.pool.called_services().contains(each.service);
+    };
     if (FlowTap* const tap = trial_.gate.tap();
         tap && connection.reply.changed_data && !connection.server->leads_to_service() &&
-        !trial_.seen.requests.is_background(exchanges_.at(id).shape))
+        !trial_.seen.requests.is_background(exchanges_.at(id).shape) &&
+        std::ranges::any_of(trial_.pool.workers(), is_called_sender))
         tap->note_write();
     if (trial_.setup.is_application() || !ledger_.has_messages()) return;
     const Exchange& exchange = exchanges_.at(id);
