@@ -55,7 +55,7 @@ void add_reads(const Event& event, std::set<std::string>& names) {
         if (!takes_or_reads_keys(event, name.front())) return;
         names.insert(std::string(redis_prefix) + event.what.substr(event.what.find(' ') + 1));
         for (const std::string_view word : words_in(event.request, "-_.:{}/"))
-            names.insert(std::string(redis_prefix) + masked(std::string(word)));
+            names.insert(std::string(redis_prefix) + masked(word));
         return;
     }
     constexpr std::array verbs = {"select", "find", "findandmodify", "aggregate", "count"};

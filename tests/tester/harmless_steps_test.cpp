@@ -92,6 +92,7 @@ void add_clutter(Record& record, const std::string& name, const Clutter& clutter
 StoredRun with_clutter(StoredRun run, std::mt19937& random) {
     const std::vector<Step>& steps = run.evidence->facts.steps;
     std::vector<std::string> names;
+    names.reserve(all_clutter.size());
     for (std::size_t i = 0; i < all_clutter.size(); ++i)
         names.push_back(steps.at(random() % steps.size()).name());
     const auto evidence = std::make_shared<Evidence>();

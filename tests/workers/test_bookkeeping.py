@@ -14,7 +14,8 @@ METRICS = "yes  Redis metrics:* is best effort"
 
 
 def api(*words):
-    return (*service("api", SCRIPT, *words), "--request", "curl -sf -X POST localhost:5000/{key}", "--jobs", "1")
+    request = "curl -sf -X POST localhost:5000/{key}"
+    return (*service("api", SCRIPT, *words), "--request", request, "--jobs", "1")
 
 
 def billing(form):
