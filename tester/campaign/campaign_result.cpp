@@ -1,6 +1,7 @@
 // What follows from the trials of a campaign.
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <utility>
 
@@ -27,6 +28,27 @@ std::vector<Step> steps_to_show(const Finding& finding, const Violation& violati
         std::ranges::stable_sort(
             steps, {}, [&](const Step& step) { return std::ranges::find(points.steps, step); });
     return steps;
+}
+
+/// A planned retry that never came, because the request succeeded, leaves only its plain fault.
+void merge_unused_retries(std::vector<Finding>& findings) {
+    for (auto retry = findings.begin(); retry != findings.end(); ++retry) {
+        if (!retry->plan.has(Fault::request_retried) || has_retry(retry->record) ||
+            !retry->diagnosis)
+            continue;
+        const CauseId id = retry->diagnosis.value().id;
+        const auto plain = std::ranges::find_if(findings, [&](const Finding& each) {
+            return each.plan.fault && !each.plan.has(Fault::request_retried) && each.diagnosis &&
+                   each.diagnosis->id == id && each.breach.promise == retry->breach.promise;
+        });
+        if (plain == findings.end()) continue;
+        if (!plain->is_confirmed()) std::iter_swap(plain, retry);
+        plain->extent += retry->extent;
+        plain->other_faults.push_back(retry->plan.fault.value());
+        std::ranges::copy(retry->other_faults, std::back_inserter(plain->other_faults));
+        findings.erase(retry);
+        return merge_unused_retries(findings);
+    }
 }
 
 }  // namespace
@@ -140,6 +162,7 @@ void explain_findings(CampaignResult& result, const KnownBreaches& known) {
         finding.shown_steps = steps_to_show(finding, violation, result.baseline.points);
         if (cause != causes.end()) finding.other_faults = cause->faults_besides(finding.plan);
     }
+    merge_unused_retries(result.findings);
     // Causes of the same kind of damage are read together.
     std::map<Promise, std::size_t> places;
     for (const Finding& each : result.findings) places.emplace(each.breach.promise, places.size());

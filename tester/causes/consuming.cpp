@@ -274,11 +274,13 @@ MaybeMatch short_timeout(const Incident& it) {
 
 bool has_had_several_deliveries(const Incident& it, const Match& /*match*/) {
     const Action* const fetch = first_of(it.attempt(), Action::Kind::fetch);
-    const auto is_alike = [&](const Action& each) {
-        return fetch != nullptr && each.is_like(*fetch);
+    // After a crash, a library's clean-up looks like a fetch too.
+    const auto delivers = [&](const Action& each) {
+        return fetch != nullptr && each.step.service == fetch->step.service &&
+               (each.is_like(*fetch) || (it.is_error() && each.is(Action::Kind::fetch)));
     };
-    return those_of(it.trial(), is_alike).size() >
-           std::max<std::size_t>(1, those_of(it.baseline(), is_alike).size());
+    return those_of(it.trial(), delivers).size() >
+           std::max<std::size_t>(1, those_of(it.baseline(), delivers).size());
 }
 
 bool has_raised_in_celery(const Incident& it, const Match& /*match*/) {

@@ -165,14 +165,19 @@ BestEffort best_effort_places(const Reference& reference, const Record& baseline
 
 std::optional<std::string> only_differing_place(const Ending& ending) {
     using How = RowDifference::How;
+    std::optional<std::string> found;
     for (const How other : {How::same, ending.has_failed ? How::missing : How::same}) {
         std::set<std::string> places;
         for (const RowDifference& row : ending.rows)
             if (row.how != other) places.insert(row.table);
-        if (places.size() == 1 && !detail_of(*places.begin()) && *places.begin() != outcomes_name)
-            return *places.begin();
+        if (places.size() != 1) continue;
+        // A failed request may have left one place and missed another, and only one is harmless.
+        if (const std::string& place = *places.begin();
+            !detail_of(place) && place != outcomes_name &&
+            (!found || is_named_like_bookkeeping(place)))
+            found = place;
     }
-    return {};
+    return found;
 }
 
 }  // namespace redeliver::tester

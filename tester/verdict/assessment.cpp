@@ -136,6 +136,24 @@ private:
         return true;
     }
 
+    /// The wide answer is only for what the rules and the narrow answers leave.
+    void allow_best_effort(const TrialWrites& writes, const Record& baseline,
+                           Circumstances& circumstances) {
+        if (result_.ending().rows.empty()) return;
+        circumstances.best_effort =
+            best_effort_places(*reference_, baseline, record_, setup_.claims);
+        has_best_effort_ = !circumstances.best_effort.empty();
+        if (!has_best_effort_) return;
+        const std::vector<TableDifference> before = result_.differences;
+        compare_with_reference(writes, circumstances);
+        if (!circumstances.has_failed || result_.ending().rows.empty()) return;
+        // The request is half done anyway, so a place with the baseline's rows needs no answer.
+        std::erase_if(circumstances.best_effort, [&](const auto& each) {
+            return std::ranges::count(before, each.first, &TableDifference::table) == 0;
+        });
+        compare_with_reference(writes, circumstances);
+    }
+
     void compare_writes(const TrialWrites& writes) {
         const Record& baseline = references_.baselines_of({}).back()->record;
         Circumstances circumstances = {
@@ -147,13 +165,7 @@ private:
             .answers = &setup_.claims,
             .is_literal = reading_ == Reading::literal};
         if (!compare_with_reference(writes, circumstances)) return;
-        // The wide answer is only for what the rules and the narrow answers leave.
-        if (reading_ == Reading::usual && !result_.ending().rows.empty()) {
-            circumstances.best_effort =
-                best_effort_places(*reference_, baseline, record_, setup_.claims);
-            has_best_effort_ = !circumstances.best_effort.empty();
-            if (has_best_effort_) compare_with_reference(writes, circumstances);
-        }
+        if (reading_ == Reading::usual) allow_best_effort(writes, baseline, circumstances);
         name_what_controls_excuse(writes, circumstances);
         if (!plan_.has(Fault::requests_overlap)) result_.serial_endings.clear();
         if (circumstances.has_failed && result_.changes.empty() && !result_.differences.empty()) {

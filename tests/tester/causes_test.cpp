@@ -72,6 +72,13 @@ TEST(Diagnosis, OneBugIsOneFindingWhoseRowsFit) {
     EXPECT_THAT(page.str(), HasSubstr("request lost: basic.ack billing in billing\n"));
 }
 
+TEST(Diagnosis, AnEndedConsumerAndABrokenConnectionAreTwoFindings) {
+    const cli::TemporaryFolder folder;
+    const std::string output = reviewed("shop-naive", folder);
+    EXPECT_THAT(output, HasSubstr("\nDEAF       mailer does not consume again"));
+    EXPECT_THAT(output, HasSubstr("\nDEAF       mailer does not recover from a broken connection"));
+}
+
 TEST(Diagnosis, AnUnknownCauseGetsTheFactsAndNoAdvice) {
     const cli::TemporaryFolder folder;
     const std::string output = reviewed("saga", folder);

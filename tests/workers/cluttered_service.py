@@ -5,6 +5,7 @@ import os
 import sys
 import time
 from contextlib import suppress
+from urllib.request import Request, urlopen
 
 import psycopg
 import redis
@@ -120,6 +121,28 @@ def worker(form):
                 store.sadd("shipped", order)
             elif store.set(f"seen:{order}", 1, nx=True, ex=86_400):
                 store.incr(f"total:{order}")
+            store.xack("orders", "g", entry)
+
+
+def impatient_worker():
+    store = cache()
+    with suppress(redis.ResponseError):
+        store.xgroup_create("orders", "g", id="0", mkstream=True)
+    failures = 0
+    while True:
+        entries = store.xautoclaim("orders", "g", "worker", 1000)[1]
+        for _, new in [] if entries else store.xreadgroup("g", "worker", {"orders": ">"}, block=2000):
+            entries = new
+        for entry, fields in entries:
+            order = fields["order"]
+            url = os.environ["REDELIVER_SERVICE_URL"] + "/charges"
+            try:
+                urlopen(Request(url, order.encode(), {"Idempotency-Key": order}), timeout=5).close()
+            except OSError:
+                failures += 1
+                if failures % 3:
+                    continue
+                store.xadd("orders:failed", fields)
             store.xack("orders", "g", entry)
 
 

@@ -89,6 +89,11 @@ class CheckedCauses(WithAnswers):
         output = self.gives(1, ["checks with SELECT agents"], *options)
         self.assertNotIn("has ended before", " ".join(output.split()))
 
+    def test_three_attempts_are_not_called_one(self):
+        command = (sys.executable, str(HERE / SCRIPT), "impatient_worker")
+        options = ("--workers", "1", "--messages", "1", "--restart", *only("long-outage"))
+        self.gives(1, ["uses up the attempts of a job"], *options, "--", *command)
+
     def test_resent_mark(self):
         options = ("--first", *only("answer-lost"), *worker("marks_first"))
         self.gives(1, ["stores its key with SET before the work"], *options)
@@ -97,3 +102,9 @@ class CheckedCauses(WithAnswers):
         options = (*api("swallows_error"), *DATABASE, *only("request-retried"), "--first")
         output = self.gives(1, ["goes on after an error at UPDATE plans"], *options)
         self.assertNotIn("is retried", " ".join(output.split()))
+
+    def test_swallowed_error_is_one_finding_with_and_without_a_retry(self):
+        options = (*api("swallows_error"), *DATABASE, *only("request-retried", "request-lost"))
+        output = self.gives(1, [], "--json", *options)
+        findings = json.loads(output[output.index("{\n") :])["findings"]
+        self.assertEqual([each["cause"] for each in findings], ["swallowed-error"])

@@ -82,7 +82,7 @@ class Endings(WithApplication):
         self.gives(0, ["only after a timer beyond the horizon"], *options)
         found = self.finds({"HALF DONE"}, *options, "--horizon", "10m")
         self.assertRegex(found["HALF DONE"]["damage"], "^perhaps only because --horizon is 10 minutes: ")
-        self.assertIn("A timer in cron", found["HALF DONE"]["questions"][0])
+        self.assertIn("cron still had a timer", found["HALF DONE"]["questions"][0])
 
     def test_job_in_two_replicas_is_twice_without_a_fault(self):
         cron = (*service("cron", "ending_service.py", "60"), "--replicas", "cron=2")
