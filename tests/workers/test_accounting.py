@@ -57,7 +57,8 @@ class Essentials(WithAnswers):
 
     def test_one_key_of_a_job_library_is_compared(self):
         request = ("--request", f"{POST}/{{key}}", *only("request-repeated"))
-        self.assertNotIn("Sidekiq", self.gives(1, ["DIFFERENT"], *web("counter"), *request))
+        output = self.gives(2, ["Redis stat:processed has other values"], *web("counter"), *request)
+        self.assertNotIn("Sidekiq", output)
 
 
 class Workers(WithAnswers):

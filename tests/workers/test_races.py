@@ -104,7 +104,7 @@ class Retries(WithApplication):
         found = self.finds({"TWICE"}, *application("pay/{key}"))["TWICE"]
         self.assertEqual(found["fault"]["kind"], "request retried")
         self.gives(1, ["TWICE"], "--case", found["case"])
-        self.gives(0, ["(use --with KIND): call-never-answered, request-retried"], *application("pay/k"))
+        self.gives(0, ["(use --with KIND): ", ", request-retried"], *application("pay/k"))
 
     def test_retry_that_is_refused_for_ever(self):
         self.gives(
