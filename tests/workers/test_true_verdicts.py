@@ -80,7 +80,7 @@ class NothingSeenIsDropped(WithOneWorker):
 
     def test_result_names_what_else_is_read(self):
         def result(*arguments, **environment):
-            return self.gives(0, [], *QUICK, *arguments, **environment).partition("result passed")[2]
+            return self.gives(0, [], *QUICK, *arguments, **environment).partition("not tested")[2]
 
         self.assertIn("'refunds'", result("--topic", "orders", *consumer("reads_two_topics")))
         self.assertIn("--queue 'deadlines'", result(*on_rabbitmq("right"), QUEUES="orders deadlines"))
