@@ -118,7 +118,7 @@ TEST_F(WorkersTest, WantsMessagesThatBelongTogetherInTheirOrder) {
 TEST_F(WorkersTest, TriesPairsOfFaultsWhereOneIsNotEnough) {
     const std::vector<std::string> only = {"--only", "killed-after", "--messages", "2"};
     // One fault only makes it count a second attempt.
-    EXPECT_THAT(test("gives_up_early", only).out, HasSubstr("inconclusive: 1 question to answer;"));
+    EXPECT_THAT(test("gives_up_early", only).out, HasSubstr("inconclusive: 1 question to answer"));
     std::vector<std::string> pairs = only;
     pairs.insert(pairs.end(), {"--faults", "2", "--first"});
     const Finished found = test("gives_up_early", pairs);
