@@ -84,7 +84,7 @@ struct KnownPlaces {
     /// The tables that are wrong after the trial, and those that it has left out as best effort.
     std::set<std::string> damaged = {};
     std::vector<std::string> best_effort = {};
-    /// False if the work has no effect but those that are named like bookkeeping.
+    /// False if every effect of the work is named like bookkeeping.
     bool has_other_work = true;
 };
 KnownPlaces places_in(const Record& baseline, const Record& trial);

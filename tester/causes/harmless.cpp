@@ -13,7 +13,7 @@ bool is_bookkeeping(const Action& action, const KnownPlaces& places, bool is_app
     const bool may_write = action.is(Action::Kind::write) || action.is(Action::Kind::call) ||
                            action.is(Action::Kind::other);
     if (!may_write || !places.has_other_work) return false;
-    // Of a worker, only the effects are known to matter.
+    // A worker's rows are not compared, so a write to its effects always counts.
     if (!is_application && action.traits.is_work && action.traits.is_for_broker) return false;
     const auto is_touched = [&](const std::string& table) { return action.touches(table); };
     if (std::ranges::any_of(places.damaged, is_touched)) return false;

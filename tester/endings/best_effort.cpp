@@ -19,7 +19,7 @@ std::string without_schema(std::string_view table) {
     return in_lower_case(table.substr(table.rfind('.') + 1));
 }
 
-/// Of an answer that is best effort or not, and that covers the place.
+/// The "is best effort" answer that covers the place and has the wanted value.
 std::optional<Assumption> wide_answer(const UserAnswers& answers, const std::string& place,
                                       bool wanted) {
     const std::size_t words = info_of(Claim::best_effort).words.size() + 1;
