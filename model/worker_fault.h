@@ -41,6 +41,8 @@ public:
     virtual void terminate() = 0;
     /// SIGSTOP, until the other workers have had the chance to take over.
     virtual void pause() = 0;
+    /// The same, but only until another worker has done the job or has passed it by.
+    virtual void pause_briefly() = 0;
     /// Starts one more process of the worker's service. It does nothing unless the service uses
     /// consumer groups or belongs to an application.
     virtual void add_replica() = 0;
@@ -49,13 +51,16 @@ public:
     virtual void cut() = 0;
     /// Closes all connections to the server, and refuses new ones for this long.
     virtual void take_down(std::chrono::milliseconds time) = 0;
+    /// The same until the program stops trying, or until the horizon.
+    virtual void take_down_for_long() = 0;
     /// Sends the reply, closes all connections to the server, and takes the request back.
     virtual void fail_over() = 0;
     /// Executes the request only after this long. Time is skipped meanwhile.
     virtual void hold_request(std::chrono::milliseconds time) = 0;
     /// Holds the request until a timer has had the chance to commit its message, and then kills.
     virtual void hold_request_and_kill() = 0;
-    /// Sends the reply only when others may have claimed the message, and then heals the server.
+    /// Sends the reply only when the program gives the request up or repeats it, or at the horizon.
+    /// Then it heals the server.
     virtual void hold_reply() = 0;
     /// Drops all bytes of the worker's connections to the server, and closes none. While the
     /// workers are idle, it does that to all of them.

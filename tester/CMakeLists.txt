@@ -28,6 +28,7 @@ add_folder_library(tester
         campaign/internal_error.cpp
         campaign/job_plans.cpp
         campaign/job_pool.cpp
+        campaign/limit_plans.cpp
         campaign/keyless_retries.cpp
         campaign/message_evaluator.cpp
         campaign/open_questions.cpp
@@ -65,6 +66,7 @@ add_folder_library(tester
         checks/answers.cpp
         checks/checks.cpp
         checks/known.cpp
+        checks/limits.cpp
         compose/addresses.cpp
         compose/command.cpp
         compose/container.cpp
@@ -85,6 +87,7 @@ add_folder_library(tester
         decide/cpu_account.cpp
         decide/decide.cpp
         decide/decider.cpp
+        decide/fault_ends.cpp
         decide/groups.cpp
         decide/jump_check.cpp
         decide/jumps.cpp
@@ -246,14 +249,17 @@ add_folder_library(tester
         topology/topology.cpp
         topology/worker_file.cpp
         trial/caller.cpp
+        trial/child_watch.cpp
         trial/commit_watch.cpp
         trial/fault_controls.cpp
         trial/gate.cpp
         trial/heartbeats.cpp
+        trial/idle_break.cpp
         trial/injector.cpp
         trial/job_backlog.cpp
         trial/kill_states.cpp
         trial/ledger.cpp
+        trial/limit_watch.cpp
         trial/observer.cpp
         trial/page_recorder.cpp
         trial/private_network.cpp
@@ -284,6 +290,7 @@ add_folder_library(tester
         verdict/backlogs.cpp
         verdict/controls.cpp
         verdict/evidence.cpp
+        verdict/given_up.cpp
         verdict/later_timers.cpp
         verdict/probes.cpp
         verdict/references.cpp

@@ -141,6 +141,10 @@ inline constexpr std::chrono::seconds short_outage = 3s;
 inline constexpr std::chrono::seconds long_outage = 60s;
 /// Jumps in an outage are short, because many clients give up after a number of attempts.
 inline constexpr Milliseconds least_outage_jump = 50ms;
+/// While a reply is held, no jump passes a timer by more, so that leases are renewed in time.
+inline constexpr Milliseconds longest_renewal_delay = 3s;
+/// An idle connection breaks at its next request, if that comes within this time.
+inline constexpr Milliseconds idle_poll = 65s;
 /// A request that runs for this long while a worker is held may wait for that worker's lock. Asking
 /// the server is slow, so it is asked only every `lock_check`.
 inline constexpr Milliseconds lock_suspicion = 50ms;

@@ -209,8 +209,20 @@ std::string when_of(const tester::Finding& finding) {
                        has_retry(finding.record) ? "; the failed request is then retried" : "");
 }
 
+/// A child that is missing may explain work that is not done, but no work that is repeated.
+const tester::DeafWorker* without_child(const tester::Finding& finding) {
+    const Promise promise = finding.breach.promise;
+    const bool lacks_work = promise == Promise::none_lost || promise == Promise::none_stuck ||
+                            promise == Promise::none_deaf || promise == Promise::none_late;
+    const auto& workers = finding.record.lack_child;
+    return lacks_work && !workers.empty() ? &workers.front() : nullptr;
+}
+
 std::string damage_of(const tester::Finding& finding) {
     std::string text = consequence_of(finding);
+    if (const tester::DeafWorker* const worker = without_child(finding))
+        text +=
+            fmt::format("; a child process of {} has exited, and was not replaced", worker->name);
     if (finding.record.application || finding.breach.message == 0) return text;
     if (text.starts_with("it "))
         text.replace(0, 2, "{key}");
@@ -284,6 +296,9 @@ std::string cause_of(const tester::Finding& finding) {
             happens = tester::replaced(
                 happens, " while others",
                 fmt::format(" for {} while others", tester::time_text(finding.record.paused_for)));
+        if (const auto& lasting = finding.record.lasting)
+            happens = tester::replaced(happens, "a long time",
+                                       tester::time_text(lasting->length.measured));
         if (planned.fault == tester::Fault::second_replica && !is_request(planned.at))
             happens = tester::replaced(happens, "replica", "replica of " + planned.at.service);
         if (planned.fault == tester::Fault::request_repeated &&
@@ -336,7 +351,8 @@ ToldFinding in_words(const tester::Finding& finding) {
         finding.breach.promise == Promise::all_at_work ? finding.record.ended.front().log
         : finding.breach.promise == Promise::none_deaf ? finding.record.deaf.front().log
                                                        : nullptr;
-    if (log) told.output = tester::failure_lines(log->text());
+    if (const auto shown = log || !without_child(finding) ? log : without_child(finding)->log)
+        told.output = tester::failure_lines(shown->text());
     return told;
 }
 

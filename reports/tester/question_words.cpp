@@ -40,8 +40,8 @@ std::string how_to_answer(bool can_review) {
     if (!can_review)
         return fmt::format(
             "Add each line with yes or no to your accept file (default: {}), and run the test "
-            "again.",
-            tester::default_accept_file);
+            "again. Start a new file with 'version {}'.",
+            tester::default_accept_file, tester::accept_file_version);
     return fmt::format(
         "Run 'redeliver review' in a terminal, or add each line with yes or no to your accept file "
         "(default: {}). Start a new file with 'version {}'.",

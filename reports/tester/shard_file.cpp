@@ -38,6 +38,7 @@ struct TrialTexts {
     std::string why;
     std::set<std::string> tolerated;
     std::set<tester::Excuse> excused;
+    std::optional<tester::Limit> limit;
 };
 
 void members(auto& io, tester::PlannedFault& fault) {
@@ -109,7 +110,15 @@ void members(auto& io, tester::Excuse& excuse) {
     io("what", excuse.what);
 }
 
+void members(auto& io, tester::Limit& limit) {
+    io("fault", limit.fault);
+    io("text", limit.text);
+    io("seconds", limit.seconds);
+    io("limit_reached", limit.is_reached);
+}
+
 void members(auto& io, TrialTexts& texts) {
+    io("limit", texts.limit);
     io("why", texts.why);
     io("tolerated", texts.tolerated);
     io("excused", texts.excused);
@@ -220,12 +229,13 @@ void members(auto& io, TextFile& file) {
           std::pair("pairs_tried", &campaign.pairs.tried)}) {
         std::vector<TrialTexts> texts;
         for (const tester::Tried& tried : *trials)
-            texts.push_back({tried.why, tried.tolerated, tried.excused});
+            texts.push_back({tried.why, tried.tolerated, tried.excused, tried.limit});
         io(key, texts);
         for (std::size_t i = 0; i < std::min(texts.size(), trials->size()); ++i) {
             (*trials)[i].why = texts[i].why;
             (*trials)[i].tolerated = texts[i].tolerated;
             (*trials)[i].excused = texts[i].excused;
+            (*trials)[i].limit = texts[i].limit;
         }
     }
 }

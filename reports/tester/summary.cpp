@@ -294,6 +294,20 @@ std::string run_verdict(const CampaignResult& result, const CampaignWords& words
     return fmt::format("inconclusive: {}", fmt::join(reasons, "; "));
 }
 
+std::string limit_lines(const std::vector<tester::Limit>& limits, const Look& look) {
+    std::size_t width = 0;
+    for (const tester::Limit& limit : limits) width = std::max(width, limit.fault.size());
+    std::string text;
+    for (const tester::Limit& limit : limits) {
+        const std::string_view label = text.empty() ? "survives" : "";
+        const std::string fault =
+            std::string(label_width - label.size(), ' ') + scenarios::printable(limit.fault);
+        text += paragraph(painted(Tone::strong, label, look) + fault, std::string(label) + fault,
+                          label_width + width + 3, limit.text, look);
+    }
+    return text;
+}
+
 std::string delay_text(const tester::Finding& slowest) {
     if (slowest.delay() < std::chrono::seconds{1})
         return "under 1 s for every message that took effect";
@@ -382,6 +396,7 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
     text += operations_text(words.operations, look);
     if (!words.operations.empty()) text += undecided_lines(result, look);
     if (words.facts.delay) text += labelled("delay", words.facts.delay->text, look);
+    text += limit_lines(limits_in(result), look);
     if (words.is_verbose) text += start_lines(words, look);
     const std::size_t most_endings = is_short || has_stopped_early(result, words) ? 0 : 8;
     for (std::size_t i = 0; i < std::min(words.endings.size(), most_endings); ++i)

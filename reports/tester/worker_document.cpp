@@ -51,6 +51,12 @@ Json json_of(const tester::Gap& gap) {
             {"prevents_pass", gap.prevents_pass}};
 }
 
+Json json_of(const tester::Limit& limit) {
+    Json json = {{"fault", limit.fault}, {"text", limit.text}, {"limit_reached", limit.is_reached}};
+    if (limit.seconds) json.add("seconds", *limit.seconds);
+    return json;
+}
+
 Json json_of(const tester::Question& question) {
     return {{"place", question.table},
             {"text", question_text(question)},
@@ -159,6 +165,8 @@ std::string worker_document(const tester::CampaignResult& result, const Campaign
     if (const auto& delay = words.facts.delay)
         json.add("longest_delay",
                  {{"seconds", delay->seconds}, {"faults", json_of(delay->faults)}});
+    if (const std::vector<tester::Limit> limits = limits_in(result); !limits.empty())
+        json.add("survives", json_list(limits, json_of_any));
     if (const auto lines = change_lines(result.calm); !lines.empty())
         json.add("baseline_changes", lines);
     if (!words.endings.empty())

@@ -206,6 +206,18 @@ std::string questions_html(const CampaignWords& words) {
                               markup_text(how_to_answer(is_of_application(words))));
 }
 
+std::string limits_html(const std::vector<tester::Limit>& limits) {
+    std::string html =
+        "<h2>What it survives</h2>\n<div class=\"wide_table\" tabindex=\"0\"><table "
+        "class=\"plain\">\n<thead><tr><th>fault</th><th>for how long</th></tr></thead>\n<tbody>\n";
+    for (const tester::Limit& limit : limits)
+        html += fmt::format("<tr><th scope=\"row\">{}</th><td>{}</td></tr>\n",
+                            markup_text(limit.fault), markup_text(limit.text));
+    return html +
+           "</tbody></table></div>\n<p class=\"cut\">Every program gives up at some point, so a "
+           "limit alone is no finding.</p>\n";
+}
+
 std::string endings_html(const CampaignWords& words) {
     std::string html = fmt::format(
         "<h2>The baseline</h2>\n<p>Without faults: {}. Check these changes, because they count as "
@@ -354,6 +366,8 @@ std::string worker_index(const WorkerRun& run) {
     for (const Bug& bug : bugs_of(run.findings)) cards += finding_card(run, bug);
     if (!cards.empty()) add("findings", "findings", "<h2>Findings</h2>\n" + cards);
     if (!run.words.questions.empty()) add("questions", "questions", questions_html(run.words));
+    if (const std::vector<tester::Limit> limits = limits_in(run.result); !limits.empty())
+        add("survives", "what it survives", limits_html(limits));
     if (!run.words.facts.changes.empty())
         add("endings", "baseline and endings", endings_html(run.words));
     std::string grids;
@@ -436,6 +450,10 @@ std::string worker_summary(const WorkerRun& run) {
                         markdown_text(risk_text(question)), markdown_code(answer_lines(question)));
     for (const std::string& note : premise_notes(run.words))
         text += fmt::format("\n{}\n", markdown_text(note));
+    const std::vector<tester::Limit> limits = limits_in(run.result);
+    if (!limits.empty()) text += "\n### What it survives\n\n";
+    for (const tester::Limit& limit : limits)
+        text += fmt::format("- {}\n", markdown_text(limit.fault + ": " + limit.text));
     if (!run.words.gaps.empty()) text += "\n### Not tested\n\n";
     for (const tester::Gap& gap : run.words.gaps)
         text += fmt::format("- {}\n", markdown_text(gap.text));

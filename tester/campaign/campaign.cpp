@@ -477,6 +477,7 @@ void Campaign::add_example(const TrialPlan& trial, const Breach& breach, const R
 }
 
 void Campaign::note_delays(const TrialPlan& trial, const Record& record) {
+    if (record.lasting) return;
     std::optional<Finding>& slowest = result_.slowest;
     for (const auto& [message, delay] : record.delays)
         // Of trials that differ by less than reports show, the first has the simplest fault.
@@ -488,7 +489,9 @@ void Campaign::note_delays(const TrialPlan& trial, const Record& record) {
 Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
     Tried tried{.fault = *trial.fault,
                 .then = trial.then,
-                .moment = moment_of(*trial.fault, result_.baseline.points)};
+                .moment = moment_of(*trial.fault, result_.baseline.points),
+                .limit = limit_of(record, plan_.expected)};
+    if (record.only_measures() && judge(record, plan_.expected).empty()) return tried;
     if (record.ending == Record::Ending::undecided) {
         tried.outcome = Outcome::undecided;
         tried.why = record.why;

@@ -12,6 +12,7 @@
 #include "tester/causes/diagnosis.h"
 #include "tester/checks/checks.h"
 #include "tester/checks/known.h"
+#include "tester/checks/limits.h"
 #include "tester/history/plan.h"
 #include "tester/history/record.h"
 #include "tester/sources/source_lines.h"
@@ -45,6 +46,7 @@ struct Tried {
     std::set<Assumption> assumptions = {};
     /// The recognised causes, by the word for the violation: `LOST`.
     std::map<std::string, CauseId> causes = {};
+    std::optional<Limit> limit = {};
 
     std::optional<CauseId> cause_of(Promise promise) const;
 };
@@ -231,6 +233,9 @@ struct EndingGroup {
 /// Adds up equal endings. Those that are not accepted come first, and then the most frequent.
 std::vector<EndingGroup> grouped_endings(const std::vector<EndingGroup>& endings);
 std::vector<EndingGroup> endings_of(const CampaignResult& result, const KnownBreaches& known);
+/// What the trials with an open end have measured.
+std::vector<Limit> limits_in(const CampaignResult& result);
+
 /// One note for each difference that is no violation, with the number of its trials.
 std::vector<std::string> tolerance_notes(const CampaignResult& result);
 /// For each rule, what it has excused and in how many trials.

@@ -117,6 +117,19 @@ std::vector<EndingGroup> grouped_endings(const std::vector<EndingGroup>& endings
     return groups;
 }
 
+std::vector<Limit> limits_in(const CampaignResult& result) {
+    const auto is_deaf = [](const Tried& tried) {
+        return std::ranges::count(tried.breaches, Promise::none_deaf, &Breach::promise) > 0;
+    };
+    // A program that a short fault leaves deaf does not bear one until its last attempt.
+    const bool is_deaf_sooner = std::ranges::any_of(
+        result.tried, [&](const Tried& each) { return !each.limit && is_deaf(each); });
+    std::vector<Limit> limits;
+    for (const Tried& tried : result.tried)
+        if (tried.limit && !(is_deaf_sooner && is_deaf(tried))) limits.push_back(*tried.limit);
+    return lowest_limits(limits);
+}
+
 std::vector<std::string> tolerance_notes(const CampaignResult& result) {
     std::map<std::string, std::size_t> tolerated;
     for (const Tried& tried : every_trial(result))

@@ -70,6 +70,7 @@ void list_faults(const CampaignResult& result, const CampaignPlan& plan,
         // use.
         if ((!result.calm.application ||
              (!first_row(fault).is_default && general_row(fault) != nullptr)) &&
+            base_of(fault) == fault &&
             plan_singles(result.baseline.points, {fault}, plan.expected).empty())
             missing.insert(fmt::format("'{}'", fault.name));
     if (!missing.empty())

@@ -87,13 +87,13 @@ public:
     }
     bool has(const Step& step, Fault kind) const { return chosen_.contains({step, kind}); }
 
-    /// With the retry of each, and with each rival of an overlap. The few backlogs are a sample
-    /// already.
+    /// With the retry of each, and with each rival of an overlap. The few backlogs and variants are
+    /// a sample already.
     Faults faults() const {
         Faults chosen = all_;
         std::erase_if(chosen, [&](const PlannedFault& each) {
-            return each.fault != Fault::backlog && !has(each.at, each.injected()) &&
-                   !has(each.at, each.fault);
+            return each.fault != Fault::backlog && base_of(each.fault) == each.fault &&
+                   !has(each.at, each.injected()) && !has(each.at, each.fault);
         });
         return chosen;
     }
@@ -280,7 +280,7 @@ void EffectPlan::choose_once(const Course& course, Fault kind, Choice& choice) {
             return each.is_inner() && each.traits.is_work && !each.is_warm_up;
         });
     }
-    const bool is_per_server = is_outage(kind) || kind.name == "silent connection";
+    const bool is_per_server = is_outage(kind) || kind == Fault::silent_connection;
     std::set<std::string> done;
     for (const Point& point : candidates)
         if (const std::string place = is_per_server ? point.traits.server : "";

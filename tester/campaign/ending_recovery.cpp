@@ -26,6 +26,7 @@ void EndingEvaluator::note_health(const Observation& trial) {
     // no verdict asks for a probe after the others.
     health_.needs_check |= trial.plan.only_watches_schedule() || !is_right ||
                            trial.purpose == Purpose::repeat || trial.purpose == Purpose::longer;
+    for (const DeafWorker& worker : record.lack_child) health_.damaged.insert(worker.service);
     const std::optional<std::string>& replicated = trial.result().replicated;
     const bool is_stuck = !record.left.empty() ||
                           !std::ranges::all_of(trial.result().leftovers, &Leftover::is_in_log);

@@ -23,6 +23,8 @@ void add_campaign(const CampaignResult& own, CampaignResult& whole) {
     append(whole.tried, own.tried);
     append(whole.untried, own.untried);
     append(whole.findings, own.findings);
+    if (own.slowest && (!whole.slowest || own.slowest->delay() > whole.slowest->delay()))
+        whole.slowest = own.slowest;
     for (const auto group : {&CampaignResult::pairs, &CampaignResult::random}) {
         (whole.*group).planned += (own.*group).planned;
         append((whole.*group).tried, (own.*group).tried);

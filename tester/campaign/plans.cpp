@@ -9,9 +9,15 @@
 #include <utility>
 
 #include "tester/campaign/job_plans.h"
+#include "tester/campaign/limit_plans.h"
 
 namespace redeliver::tester {
 namespace {
+
+/// Whether it is planned only at a few steps, which are chosen by their role.
+bool has_own_plan(Fault fault) {
+    return first_row(fault).site == WorkerFault::Site::by_role || base_of(fault) != fault;
+}
 
 /// The moments that are no request at which this fault can be injected.
 std::vector<Step> other_moments(Fault fault, const Record& calm, const Effects& expected) {
@@ -80,13 +86,17 @@ std::vector<PlannedFault> plan_singles(const Record& calm, const std::vector<Fau
         (is_new ? all : others).push_back(planned);
     };
     for (const Fault fault : faults) {
-        if (first_row(fault).site == WorkerFault::Site::by_role) {
-            if (!expected.empty())
-                for (const PlannedFault& planned :
-                     plan_by_role(fault, calm, faults, expected.begin()->first))
-                    add(planned);
+        if (has_own_plan(fault)) {
+            if (expected.empty()) continue;
+            const std::uint32_t message = expected.begin()->first;
+            for (const PlannedFault& planned : base_of(fault) == fault
+                                                   ? plan_by_role(fault, calm, faults, message)
+                                                   : plan_variant(fault, calm, message))
+                add(planned);
             continue;
         }
+        if (fault == Fault::silent_connection)
+            for (const PlannedFault& planned : plan_idle_silences(calm)) add(planned);
         for (const Step& step : other_moments(fault, calm, expected)) add({step, fault});
         for (const Step& step : calm.steps)
             if (const auto planned = planned_at(step, fault, calm)) add(*planned);
@@ -147,7 +157,7 @@ Sequel sequel_of(const TrialPlan& plan, const Record& record, const Record& calm
     Sequel sequel{.plan = plan};
     const std::vector<PlannedFault> struck = faults_of(plan);
     // Those are combinations already.
-    if (first_row(struck.front().fault).site == WorkerFault::Site::by_role) return sequel;
+    if (has_own_plan(struck.front().fault)) return sequel;
     auto first = record.steps.begin();
     if (is_request(struck.back().at)) {
         first = std::ranges::find(record.steps, struck.back().at);
@@ -161,7 +171,7 @@ Sequel sequel_of(const TrialPlan& plan, const Record& record, const Record& calm
             known->second = course_of(step->message, record) == course_of(step->message, calm);
         for (const Fault fault : faults) {
             const auto planned = planned_at(*step, fault, record);
-            if (!planned || first_row(fault).site == WorkerFault::Site::by_role) continue;
+            if (!planned || has_own_plan(fault)) continue;
             if (known->second)
                 ++sequel.left_out;
             else

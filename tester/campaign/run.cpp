@@ -98,6 +98,21 @@ bool has_seen_no_effect(const Result& result) {
 
 }  // namespace
 
+namespace {
+
+/// Older releases would replay its faults in another way, or not at all.
+bool has_open_ends(const Finding& finding) {
+    const auto is_new_silence = [&](const PlannedFault& each) {
+        const auto traits = finding.record.traits.find(each.at);
+        return each.fault == Fault::silent_connection &&
+               (traits == finding.record.traits.end() ? each.at.command != idle_step
+                                                      : traits->second.server == "PostgreSQL");
+    };
+    return finding.record.lasting || std::ranges::any_of(faults_of(finding.plan), is_new_silence);
+}
+
+}  // namespace
+
 Case case_of(const Finding& finding, const Result& result) {
     const TrialPlan& plan = finding.plan;
     Setup setup = result.setup;
@@ -114,7 +129,7 @@ Case case_of(const Finding& finding, const Result& result) {
             return !each.ends_with("=0") && !each.ends_with("=1");
         });
     }
-    return {setup, plan.fault, plan.then, plan.clock, finding.breach};
+    return {setup, plan.fault, plan.then, plan.clock, finding.breach, has_open_ends(finding)};
 }
 
 Result run(const Options& options, const Topology& topology, Listener& listener) {

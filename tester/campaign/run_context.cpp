@@ -24,8 +24,10 @@ std::uint32_t jobs_for(const Options& options) {
 bool tests_schedule(const Options& options, const Topology& topology) {
     if (options.replayed)
         return TrialPlan{.fault = options.replayed->fault}.only_watches_schedule();
-    return std::ranges::any_of(choose_faults(options, topology).faults, [](Fault each) {
-        return each == Fault::second_replica || each == Fault::deployment;
+    return std::ranges::any_of(choose_faults(options, topology).faults, [&](Fault each) {
+        return each == Fault::second_replica || each == Fault::deployment ||
+               each == Fault::idle_break ||
+               (each == Fault::silent_connection && topology.has_open_ends);
     });
 }
 

@@ -34,7 +34,7 @@ TrialOrder order_singles(const std::vector<PlannedFault>& faults, const OrderRul
                std::ranges::count(faults, retry_of(fault)) > 0;
     };
     const auto group_of = [&](const PlannedFault& fault) -> std::vector<PlannedFault>& {
-        if (fault.fault == Fault::backlog) return order.last;
+        if (fault.fault == Fault::backlog || base_of(fault.fault) != fault.fault) return order.last;
         if (is_merged_with_retry(fault)) return fault.cause ? order.first : order.deferred;
         if (fault.cause) return order.retries;
         const auto covers_it = [&](const auto& other) {
@@ -61,6 +61,10 @@ TrialOrder order_singles(const std::vector<PlannedFault>& faults, const OrderRul
     // An outage leaves broken connections in pools.
     std::ranges::stable_partition(order.last, [](const PlannedFault& each) {
         return each.fault != Fault::short_outage && each.fault != Fault::long_outage;
+    });
+    // These take longest, and seldom show what no other trial has.
+    std::ranges::stable_sort(order.last, {}, [](const PlannedFault& each) {
+        return std::pair(measures_limit(each.fault), base_of(each.fault) != each.fault);
     });
     return order;
 }

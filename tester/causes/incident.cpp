@@ -82,7 +82,8 @@ const Action* Incident::commit_of(const Action& action) const {
 
 bool Incident::has_fault(std::initializer_list<std::string_view> names) const {
     return std::ranges::any_of(faults_of(plan()), [&](const PlannedFault& each) {
-        return is_one_of(each.fault.name, names) || is_one_of(each.injected().name, names);
+        return is_one_of(each.fault.name, names) || is_one_of(base_of(each.fault).name, names) ||
+               is_one_of(each.injected().name, names);
     });
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tester/causes/cause_table.h"
+#include "tester/durations.h"
 
 namespace redeliver::tester {
 namespace {
@@ -34,8 +35,25 @@ bool keeps_connection(const Incident& it, const Match& match) {
            (it.record().application && first_of(it.baseline(), is_its_job) == nullptr);
 }
 
+bool lacks_child(const Incident& it, const Match& /*match*/) {
+    return !it.record().lack_child.empty();
+}
+
+/// The work came after the fault had had its time to pass, and was done by a slower way.
+bool stays_slow(const Incident& it, const Match& /*match*/) {
+    if (!it.breaks(Promise::none_late) || !it.plan().fault || !it.plan().then.empty()) return false;
+    const PlannedFault& fault = it.plan().fault.value();
+    return fault.fault == Fault::idle_break ||
+           (fault.fault == Fault::silent_connection && fault.at.command.starts_with("idle ("));
+}
+
 /// A service that still reaches the server in the last request lacks something else.
 MaybeMatch no_reconnect(const Incident& it) {
+    const bool loses_request = it.has_fault({"request lost", "answer lost"});
+    if (lacks_child(it, {}) && (loses_connection(it) || loses_request) &&
+        (hangs(it) || (it.lacks_work() && it.fault() == nullptr)))
+        return Match{it.record().lack_child.front().service};
+    if (stays_slow(it, {})) return match_if(true, it);
     if (it.breaks(Promise::none_stuck) && it.has_fault({"silent connection"}) &&
         !it.is_redelivered() && it.record().broker_redelivers)
         return match_if(true, it);
@@ -107,12 +125,23 @@ CauseRows living_causes() {
          .repairs =
              {{keep_subscription,
                [](const Incident& it, const Match&) { return it.uses("Spring Data Redis"); }},
-              {"The connection stays open when the broker closes a channel or cancels a consumer. "
-               "Watch for both, and consume again or exit.",
-               [](const Incident& it, const Match&) {
-                   return it.has_fault({"timed out", "cancelled"});
-               },
-               "{service} does not consume again after the broker has ended its consumer"},
+              {"Catch connection errors in the child process, and let its parent start a new one "
+               "when it has exited. If a library starts the child, try its latest version.",
+               lacks_child,
+               "a child process of {service} exits after a connection error, and is not replaced"},
+              {"Check the connection that listens or subscribes with a heartbeat, and subscribe "
+               "again "
+               "on a new one when it fails. If a library listens, try its latest version.",
+               stays_slow, "work is done late even long after an idle connection has failed"},
+              {"The connection and the channel stay open when the broker cancels a consumer. Watch "
+               "for "
+               "that, and consume again or exit.",
+               [](const Incident& it, const Match&) { return it.has_fault({"cancelled"}); },
+               "{service} does not consume again after the broker has cancelled its consumer"},
+              {"The connection stays open when the broker closes a channel. Watch for that, and "
+               "consume again on a new channel, or exit.",
+               [](const Incident& it, const Match&) { return it.has_fault({"timed out"}); },
+               "{service} does not consume again after the broker has closed its channel"},
               {"Create the queue or the consumer group again when the broker reports that it is "
                "missing, and not only at start-up.",
                [](const Incident& it, const Match&) { return it.has_fault({"empty restart"}); }},
@@ -121,6 +150,13 @@ CauseRows living_causes() {
                "latest version.",
                [](const Incident& it, const Match&) {
                    return it.has_fault({"silent connection"});
+               }},
+              {"Reconnect without a limit on the attempts, or exit after the last one, so that a "
+               "supervisor restarts the process.",
+               [](const Incident& it, const Match&) {
+                   const auto& outage = it.record().lasting;
+                   return outage && outage->last_attempt &&
+                          outage->last_attempt->measured > timing::long_outage;
                }},
               {"It keeps using the broken connection. Open a new one after an error, or exit so "
                "that a supervisor restarts the process.",

@@ -4,6 +4,8 @@
 #include <array>
 #include <set>
 
+#include "tester/checks/limits.h"
+
 namespace redeliver::tester {
 namespace {
 
@@ -221,6 +223,16 @@ std::string place_of(const Breach& breach, const Record& record) {
 }
 
 std::vector<Breach> judge(const Record& record, const Effects& expected) {
+    std::vector<Breach> breaches = every_violation(record, expected);
+    if (record.only_measures())
+        std::erase_if(breaches, [&](const Breach& each) {
+            return each.promise != Promise::none_deaf &&
+                   (each.promise != Promise::none_lost || !is_gone(record, each.message));
+        });
+    return breaches;
+}
+
+std::vector<Breach> every_violation(const Record& record, const Effects& expected) {
     std::vector<Breach> breaches;
     if (record.ending == Record::Ending::undecided) return breaches;
     for (const PromiseInfo& check : promises)

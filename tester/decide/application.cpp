@@ -17,7 +17,7 @@ bool Decider::chooses_for_application() {
     // The check takes milliseconds, so it waits until a jump could follow.
     if (!known_.has_baseline && trial_.progress.jumps == 0 && !trial_.has_checked_clock)
         return look({Look::Fact::clock});
-    if (awaits_outage() || awaits_held_request()) return true;
+    if (awaits_faults() || awaits_outage() || awaits_held_request()) return true;
 
     const End end = {plan.is_start_up ? End::Kind::started : End::Kind::settled};
     if (plan.watch_for.count() > 0) return watches_schedule() || act(end);

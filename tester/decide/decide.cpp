@@ -30,7 +30,7 @@ bool Decider::choose() {
 
     if (waits(timing::together, {}) || awaits_servers()) return true;
     if ((is_skipping() || has_members()) && !are_all_asleep()) return act(Wait());
-    if (awaits_outage()) return true;
+    if (awaits_faults() || awaits_outage()) return true;
     if (trial_.plan.is_start_up) return awaits_groups_at_start() || ends_start_up();
     if (awaits_held_request()) return true;
 

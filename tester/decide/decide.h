@@ -44,6 +44,8 @@ struct Jump {
     Milliseconds length{0};
     /// It passes a timer by so much that a worker's own timeouts may fire.
     bool overshoots = false;
+    /// By how much it passes the first timer.
+    Milliseconds excess{0};
     /// It fires `Sleep::next_scheduled`.
     bool is_to_schedule = false;
     /// For `to_end_of_read`.
@@ -68,6 +70,7 @@ enum class Proceed : std::uint8_t {
     resume,
     release_request,
     end_outage,
+    continue_idle_break,
     /// Ask other trials what came of the situation of the memory's stretch.
     ask_about_recovery
 };

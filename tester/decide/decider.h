@@ -30,6 +30,13 @@ private:
     bool awaits_outage();
     bool awaits_held_request();
 
+    // fault_ends.cpp: faults whose end depends on the program.
+    bool awaits_faults();
+    Milliseconds longest_fault() const;
+    bool awaits_reaction();
+    bool awaits_short_pause();
+    bool awaits_idle_break();
+
     // decider.cpp: actions and facts.
     bool act(decltype(Decision::action) action, std::string reason = {});
     bool give_up(std::string why);

@@ -37,7 +37,8 @@ bool Decider::jump(Milliseconds least, Milliseconds most, const std::string& wha
             least = timing::least_timer;
     }
     // A jump that passes a timer delays what follows, which must not make a message late.
-    if (const auto& within = trial_.plan.within; within && trial_.progress.skipped < 2 * *within) {
+    if (const auto& within = trial_.plan.within;
+        within && trial_.progress.skipped - trial_.progress.skipped_at_publish < 2 * *within) {
         constexpr int jumps_to_limit = 200;
         least = std::min(least, std::max(*within / jumps_to_limit, timing::least_outage_jump));
     }
@@ -60,6 +61,7 @@ bool Decider::jump(Milliseconds least, Milliseconds most, const std::string& wha
     }
     return act(Jump{.length = length,
                     .overshoots = length - timer > timing::overshoot,
+                    .excess = std::max(length - timer, Milliseconds::zero()),
                     .is_to_schedule = scheduled && length >= *scheduled},
                what);
 }

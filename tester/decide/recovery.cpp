@@ -21,6 +21,13 @@ bool Decider::offers_recovery(const Messages& left) {
     }
     if (readers().empty()) return false;
     const MessageState& first = message(left.front());
+    // A limit needs no proof that a failed job stays where it is.
+    const auto has_failed = [&](const Location& each) {
+        return known_.is_named_for_failures(each);
+    };
+    if (trial_.plan.only_measures && !first.has_effect &&
+        std::ranges::any_of(first.locations, has_failed))
+        return false;
     const std::string place = place_of(left.front());
     // A library may recover the messages of dead or paused workers, and never those of live ones.
     return awaits_horizon(Awaited::recovery,

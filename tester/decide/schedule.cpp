@@ -15,7 +15,7 @@ bool Decider::watches_schedule() {
     const Progress& progress = trial_.progress;
     const Milliseconds elapsed =
         std::chrono::floor<Milliseconds>(trial_.now - progress.began) + progress.skipped;
-    const Milliseconds left = trial_.plan.watch_for - elapsed;
+    const Milliseconds left = trial_.plan.watch_for + trial_.faults.least_horizon - elapsed;
     if (!is_skipping() && waits(timing::late_work, scheduled_work)) return true;
     if (trial_.has_postponed)
         return elapsed < timing::application_start

@@ -40,6 +40,10 @@ struct Progress {
     /// How often jumps have begun again after progress.
     std::uint32_t rounds = 0;
     std::uint32_t jumps_in_pause = 0;
+    /// By how much the last jump has passed the first timer on its way.
+    Milliseconds last_excess{0};
+    /// The value of `skipped` when the last message or request was sent.
+    Milliseconds skipped_at_publish{0};
     /// The values of `jumps` and `skipped` when workers last made progress, or sent a kind of
     /// request that was new in this trial.
     std::uint32_t jumps_at_novelty = 0;
@@ -74,6 +78,9 @@ struct ActiveFaults {
         WorkerState::State state_before = WorkerState::State::working;
         /// How much time had been skipped when it began.
         Milliseconds skipped{0};
+        bool is_short = false;
+        /// The same at the last step of another replica since then.
+        std::optional<Milliseconds> overtaken = {};
     };
     struct Outage {
         std::size_t server = 0;
@@ -103,6 +110,24 @@ struct ActiveFaults {
         /// Its worker gets SIGTERM when the hold ends, and a new replica takes over.
         bool is_replaced = false;
     };
+    /// The outage or the held request has no length, and lasts until the program reacts. The times
+    /// are on the scale of `Progress::skipped`.
+    struct OpenEnd {
+        Milliseconds began{0};
+        Milliseconds last_attempt{0};
+        /// When it has had `Progress::enough_timers`, so that the jumps must grow.
+        std::optional<Milliseconds> coarse_since = {};
+        bool has_reacted = false;
+    };
+
+    /// A fault at idle connections waits before its next part.
+    struct IdleWait {
+        /// On the scale of `Progress::skipped`.
+        Milliseconds began{0};
+        /// Without a length, it lasts until a standby has had the time to take over.
+        std::optional<Milliseconds> length = {};
+    };
+
     /// A fault that fires again when its step comes again.
     struct Recurring {
         Step at = {};
@@ -118,6 +143,10 @@ struct ActiveFaults {
     std::optional<Pause> pause = {};
     std::optional<Outage> outage = {};
     std::optional<HeldRequest> held = {};
+    std::optional<OpenEnd> open_end = {};
+    std::optional<IdleWait> idle_wait = {};
+    /// The steps that have come during a fault with an open end.
+    std::uint32_t steps_in_fault = 0;
     /// A silent connection is noticed this late if it is left to TCP.
     Milliseconds least_horizon{0};
     bool has_had_outage = false;
@@ -287,6 +316,8 @@ struct Snapshot {
         bool only_waits = false;
         /// The job may end without a record that it has failed.
         bool may_drop_job = false;
+        /// See `Record::only_measures`.
+        bool only_measures = false;
         /// See `Staging`.
         Milliseconds settles_for{0};
         Milliseconds watch_for{0};

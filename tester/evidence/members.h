@@ -245,6 +245,23 @@ void members(Of<ApplicationResult> /*type*/, auto& io, auto& it) {
     io("leftovers", it.leftovers);
 }
 
+void members(Of<LastingFault::Time> /*type*/, auto& io, auto& it) {
+    io("measured_ms", it.measured);
+    io("at_least_ms", it.at_least);
+}
+
+void members(Of<LastingFault> /*type*/, auto& io, auto& it) {
+    io("server", it.server);
+    io("call", it.call);
+    io("is_strict", it.is_strict);
+    io("end", it.end);
+    io("length", it.length);
+    io("worker", it.worker);
+    io("service", it.service);
+    io("repeated_by", it.repeated_by);
+    io("last_attempt", it.last_attempt);
+}
+
 void members(Of<Record> /*type*/, auto& io, auto& it) {
     io("ending", it.ending);
     io.data("why", it.why);
@@ -268,6 +285,10 @@ void members(Of<Record> /*type*/, auto& io, auto& it) {
     io("delays_ms", it.delays);
     io("within_s", it.within);
     io("idle_faults", it.idle_faults);
+    io("silenced_servers", it.silenced_servers);
+    io("with_replicas", it.with_replicas);
+    io("lasting", it.lasting);
+    io("lack_child", it.lack_child);
     io("ended", it.ended);
     io("deaf", it.deaf);
     io("is_deafness_hidden", it.is_deafness_hidden);
@@ -460,6 +481,9 @@ template <>
 inline constexpr auto words<Write::Kind> = std::array{"row", "message", "mail", "call", "line"};
 template <>
 inline constexpr auto words<Write::Cause> = std::array{"unknown", "step", "near_step", "timer"};
+template <>
+inline constexpr auto words<LastingFault::End> =
+    std::array{"horizon", "no_pause", "lock", "exit", "call_given_up", "call_repeated"};
 template <>
 inline constexpr auto words<Record::Ending> = std::array{"settled", "unfinished", "undecided"};
 template <>

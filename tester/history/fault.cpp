@@ -157,6 +157,25 @@ constexpr std::array general_table = {
                 .site = Site::by_role,
                 .is_default = false,
                 .generation = 5},
+    WorkerFault{.name = Fault::short_pause.name,
+                .sentence = "its worker is paused for a few seconds at {}",
+                .before = [](FaultControls& controls) { controls.pause_briefly(); },
+                .site = Site::by_role,
+                .if_executed = IfExecuted::fires,
+                .needs_clock = true,
+                .generation = 6},
+    WorkerFault{.name = Fault::idle_break.name,
+                .sentence = "idle connections break once",
+                .site = Site::by_role,
+                .needs_clock = true,
+                .generation = 6},
+    WorkerFault{.name = Fault::lasting_outage.name,
+                .sentence = "the server is down for a long time, starting at {}",
+                .before = [](FaultControls& controls) { controls.take_down_for_long(); },
+                .site = Site::by_role,
+                .if_executed = IfExecuted::fires,
+                .needs_clock = true,
+                .generation = 6},
 };
 
 /// The first row of each name. The servers' faults come before the outages.
@@ -239,6 +258,20 @@ std::span<const Fault> faults_in_backlog() {
     return faults;
 }
 
+Fault base_of(Fault fault) {
+    constexpr std::array<std::pair<Fault, Fault>, 4> bases = {
+        {{Fault::short_pause, Fault::paused},
+         {Fault::idle_break, Fault::short_outage},
+         {Fault::lasting_outage, Fault::long_outage},
+         {Fault::slow_reply, Fault{"slow"}}}};
+    const auto* const row = std::ranges::find(bases, fault, &std::pair<Fault, Fault>::first);
+    return row == bases.end() ? fault : row->second;
+}
+
+bool measures_limit(Fault fault) {
+    return fault == Fault::lasting_outage || fault == Fault::slow_reply;
+}
+
 bool kills(Fault fault) {
     return fault == Fault::killed_before || fault == Fault::killed_after || fault == Fault::renamed;
 }
@@ -247,7 +280,7 @@ bool fires_outside_requests(Fault fault) {
     return fault == Fault::short_outage || fault == Fault::long_outage ||
            fault == Fault::published_twice || fault == Fault::empty_restart ||
            fault == Fault::request_repeated || fault == Fault::second_replica ||
-           fault == Fault::deployment || fault == Fault::swapped ||
+           fault == Fault::deployment || fault == Fault::swapped || fault == Fault::idle_break ||
            first_row(fault).when_idle != nullptr;
 }
 

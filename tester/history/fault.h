@@ -20,7 +20,8 @@ struct Fault {
     static const Fault killed_before, killed_after, request_lost, answer_lost, paused, terminated,
         renamed, short_outage, long_outage, published_twice, empty_restart, request_retried,
         request_repeated, requests_overlap, second_replica, killed_twice, child_killed, slow_work,
-        always_fails, deployment, backlog, swapped, deadlock;
+        always_fails, deployment, backlog, swapped, deadlock, short_pause, idle_break,
+        lasting_outage, slow_reply, silent_connection;
 
     friend bool operator==(Fault, Fault) = default;
     /// In the order of `every_fault`, and then by name.
@@ -50,6 +51,11 @@ inline constexpr Fault Fault::deployment{"deployment"};
 inline constexpr Fault Fault::backlog{"backlog"};
 inline constexpr Fault Fault::swapped{"swapped"};
 inline constexpr Fault Fault::deadlock{"deadlock"};
+inline constexpr Fault Fault::short_pause{"short pause"};
+inline constexpr Fault Fault::idle_break{"idle break"};
+inline constexpr Fault Fault::lasting_outage{"lasting outage"};
+inline constexpr Fault Fault::slow_reply{"slow reply"};
+inline constexpr Fault Fault::silent_connection{"silent connection"};
 
 /// Those that need no help from a server.
 std::span<const WorkerFault> general_faults();
@@ -67,6 +73,13 @@ std::vector<std::string_view> fault_names();
 std::span<const Fault> causes_of_retries();
 /// The faults that one job of a `backlog` can get.
 std::span<const Fault> faults_in_backlog();
+/// Some kinds do what an older one does, with another length or at other connections. This returns
+/// the older kind, and any other kind unchanged.
+Fault base_of(Fault fault);
+/// Whether it lasts until the program reacts. Every program gives up at some point, so most of the
+/// damage that follows is a limit, and no violation.
+bool measures_limit(Fault fault);
+
 /// `killed before`, `killed after` and `renamed`.
 bool kills(Fault fault);
 /// Whether it can be planned for a moment that is no request.

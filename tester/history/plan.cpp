@@ -7,7 +7,7 @@ namespace redeliver::tester {
 std::string Step::name() const { return service.empty() ? command : command + " in " + service; }
 
 bool PlannedFault::includes(Fault kind) const {
-    return kind == fault || kind == cause ||
+    return kind == fault || kind == cause || kind == base_of(fault) ||
            (fault == Fault::deployment && kind == Fault::terminated && is_request(at)) ||
            (fault == Fault::killed_twice && kind == Fault::killed_before) ||
            (fault == Fault::second_replica && kind == Fault::paused && is_request(at));
@@ -24,7 +24,8 @@ bool is_request(const Step& step) {
 
 bool has_single_message(const TrialPlan& plan) {
     return plan.is_single || std::ranges::any_of(faults_of(plan), [](const PlannedFault& each) {
-               return each.at.is_inferred;
+               return each.at.is_inferred || measures_limit(each.fault) ||
+                      each.fault == Fault::short_pause;
            });
 }
 

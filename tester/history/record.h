@@ -148,6 +148,48 @@ struct StepTraits {
     const WorkerFault* row_of(Fault fault) const;
 };
 
+/// How a program has behaved while a fault waited for it to react.
+struct LastingFault {
+    enum class End : std::uint8_t {
+        horizon,
+        /// Time could not be skipped any further.
+        no_pause,
+        lock,
+        /// The process with the fault has exited.
+        exit,
+        // Only for a slow reply.
+        call_given_up,
+        call_repeated
+    };
+
+    /// Counted from the start of the fault. Jumps that pass a timer make each attempt late, and
+    /// `at_least` is the time without those delays.
+    struct Time {
+        std::chrono::milliseconds measured{0};
+        std::chrono::milliseconds at_least{0};
+    };
+
+    /// The server of an outage, or the call whose reply was held.
+    std::string server = {};
+    std::string call = {};
+    /// Whether every violation counts: the user has asked for `slow`, and the call was repeated, or
+    /// given up early.
+    bool is_strict = false;
+    End end = End::horizon;
+    Time length = {};
+    /// The process with the fault, and the one that has repeated the call.
+    std::string worker = {};
+    std::string service = {};
+    std::string repeated_by = {};
+    /// The last step or attempt to connect, if the program has not tried again after the outage.
+    std::optional<Time> last_attempt = {};
+    // An application's assessment fills in these two.
+    /// `the row in outbox stays 'failed'`. Empty if the work was done.
+    std::string damage = {};
+    /// Accepted work is missing, and nothing records that.
+    bool is_work_gone = false;
+};
+
 struct Record;
 /// Whether a request has failed, and was then sent again.
 bool has_retry(const Record& record);
@@ -208,6 +250,14 @@ struct Record {
     std::optional<std::chrono::seconds> within = {};
     /// The faults of the broker and the general ones that have a `WorkerFault::when_idle`.
     std::vector<const WorkerFault*> idle_faults = {};
+    /// The servers whose idle connections can go silent, apart from the workers' broker at `idle`.
+    std::set<std::string> silenced_servers = {};
+    /// The services with several replicas.
+    std::set<std::string> with_replicas = {};
+    std::optional<LastingFault> lasting = {};
+    /// The workers with a child process that has exited in this trial, and was not replaced.
+    std::vector<DeafWorker> lack_child = {};
+
     std::vector<EndedWorker> ended = {};
     std::vector<DeafWorker> deaf = {};
     /// Whether another worker still took messages, so that nobody would have noticed.
@@ -270,6 +320,9 @@ struct Record {
     /// On the workers' clock without its jumps, and on the machine's.
     std::chrono::microseconds lasted{0};
     std::chrono::microseconds took{0};
+
+    /// See `measures_limit`.
+    bool only_measures() const { return lasting && !lasting->is_strict; }
 };
 
 /// A rounded time for people: `0.3 s`, `45 s`, `12 minutes`, `2 hours`.

@@ -47,6 +47,10 @@ public:
     /// Where the processes with the preloaded library have connected.
     std::set<Peer> peers() const;
     std::size_t peer_count() const { return page_.peer_count; }
+    /// How often they have tried to connect to this port.
+    std::uint32_t connects(std::uint16_t port) const {
+        return page_.connects[port % page_.connects.size()];
+    }
     std::uint64_t file_changes() const { return page_.file_changes; }
     std::uint64_t program_starts() const { return page_.program_starts; }
     /// Whether the worker has set timers that no jump can bring forward.

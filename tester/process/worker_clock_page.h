@@ -81,6 +81,8 @@ struct ClockPage {
     std::array<std::atomic<std::uint64_t>, 1024 / 64> used_waits;
     std::atomic<std::size_t> peer_count;
     std::array<Peer, 128> peers;
+    /// Attempts to connect, also those that fail, by the port modulo the size.
+    std::array<std::atomic<std::uint32_t>, 1021> connects;
     /// How often a process has opened a file for writing or has changed a folder, and how often it
     /// has started a program.
     std::atomic<std::uint64_t> file_changes;

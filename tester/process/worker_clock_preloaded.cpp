@@ -495,6 +495,12 @@ int fchmod(int file, ::mode_t mode) noexcept {
 
 int connect(int file, const ::sockaddr* peer, ::socklen_t size) {
     const int result = next<::connect>("connect")(file, peer, size);
+    if (page && (result == 0 || errno == EINPROGRESS || errno == ECONNREFUSED) &&
+        (peer->sa_family == AF_INET || peer->sa_family == AF_INET6)) {
+        // Both families have the port in the same place.
+        const std::uint16_t port = ntohs(reinterpret_cast<const ::sockaddr_in*>(peer)->sin_port);
+        ++page->connects[port % page->connects.size()];
+    }
     if (!page || (result != 0 && errno != EINPROGRESS)) return result;
     int type = 0;
     ::socklen_t type_size = sizeof type;

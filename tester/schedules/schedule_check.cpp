@@ -174,12 +174,13 @@ void check_repeats(const Series& usual, const Series& found, const KnownSchedule
 
 /// A job that runs once at the start, and never again, has stopped too. A new process may write a
 /// random name.
-bool has_stopped(const Series& usual, const AllSeries& found, const AllSeries& recurring) {
+bool has_stopped(const Series& usual, const AllSeries& found, const AllSeries& recurring,
+                 Milliseconds last_fault) {
     return std::ranges::none_of(found, [&](const Series& each) {
         const bool is_renamed =
             each.place == usual.place && series_like(each, recurring).entries.empty();
         return (each.shape == usual.shape || is_renamed) &&
-               each.entries.back().at > usual.period.value();
+               each.entries.back().at > last_fault + usual.period.value();
     });
 }
 
@@ -223,11 +224,12 @@ Milliseconds time_to_see_a_stop(const AllSeries& recurring, Milliseconds horizon
     return std::max(time_to_see_repeats(recurring), horizon + 2 * longest_period(recurring));
 }
 
-Comparison check_schedule(const KnownSchedule& known, const TrialWrites& trial) {
+Comparison check_schedule(const KnownSchedule& known, const TrialWrites& trial,
+                          Milliseconds last_fault) {
     Comparison result;
     const AllSeries found = series_in(trial, known.ignored);
     for (const Series& usual : known.recurring) {
-        if (!has_stopped(usual, found, known.recurring)) {
+        if (!has_stopped(usual, found, known.recurring, last_fault)) {
             check_repeats(usual, series_like(usual, found), known, trial.host, result);
             continue;
         }

@@ -18,8 +18,9 @@ Milliseconds time_to_see_repeats(const AllSeries& recurring);
 /// horizon.
 Milliseconds time_to_see_a_stop(const AllSeries& recurring, Milliseconds horizon);
 
-/// Whether each recurring effect goes on, and comes once in each period.
-Comparison check_schedule(const KnownSchedule& known, const TrialWrites& trial);
+/// Whether each recurring effect goes on after the last fault, and comes once in each period.
+Comparison check_schedule(const KnownSchedule& known, const TrialWrites& trial,
+                          Milliseconds last_fault = {});
 
 /// For a scheduled run with a fault: drops the differences that only whole runs make.
 void excuse_skipped_runs(const KnownSchedule& known, const TrialWrites& baseline,

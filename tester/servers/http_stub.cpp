@@ -24,17 +24,22 @@ constexpr model::WorkerFault failed_call = {
     .name = "failed",
     .sentence = "the HTTP stub answers {} with 503 and does nothing",
     .before = model::inject_and_disturb};
-constexpr model::WorkerFault slow_call = {
-    .name = "slow",
-    .sentence = "the HTTP stub answers {} only after the idle threshold",
-    .before =
-        [](model::FaultControls& controls) {
-            controls.inject();
-            controls.execute();
-        },
-    .after = [](model::FaultControls& controls) { controls.hold_reply(); },
-    .is_default = false};
-constexpr std::array stub_faults = {failed_call, slow_call};
+constexpr model::WorkerFault slow_row(std::string_view name, bool only_measures) {
+    return {.name = name,
+            .sentence = "the HTTP stub takes a long time to answer {}",
+            .before =
+                [](model::FaultControls& controls) {
+                    controls.inject();
+                    controls.execute();
+                },
+            .after = [](model::FaultControls& controls) { controls.hold_reply(); },
+            .needs_clock = only_measures,
+            .is_default = only_measures,
+            .generation = only_measures ? 6 : 1};
+}
+constexpr model::WorkerFault slow_call = slow_row("slow", false);
+constexpr model::WorkerFault slow_reply = slow_row("slow reply", true);
+constexpr std::array stub_faults = {failed_call, slow_call, slow_reply};
 
 std::string field_of(const model::http::Request& request, const std::string& name) {
     const auto found = request.fields.find(name);
@@ -146,7 +151,7 @@ public:
                           .former_names = {http.method + " " + path},
                           .shape = {name},
                           .texts = texts_of(http),
-                          .faults = {failed_call.name, slow_call.name},
+                          .faults = {failed_call.name, slow_call.name, slow_reply.name},
                           .line = line_of_request(http)};
         if (!host.empty()) client.request.former_names.push_back(name);
         return &client.request;
@@ -242,7 +247,8 @@ private:
             if (running_keys_.contains(key))
                 return model::http::response(http, "409 Conflict", R"({"status": "in progress"})");
             if (!is_new) return reply;
-            if (client.fault == slow_call.name) running_keys_.insert(key);
+            if (client.fault == slow_call.name || client.fault == slow_reply.name)
+                running_keys_.insert(key);
         }
         const bool is_idempotent = http.method == "PUT" || http.method == "DELETE";
         if (is_idempotent && !done_.insert(fingerprint_of(http)).second) return reply;

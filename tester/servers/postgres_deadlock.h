@@ -7,7 +7,8 @@
 
 namespace redeliver::tester {
 
-/// The fault `deadlock`. Unlike a broken connection, it is an error that few libraries retry.
+/// `deadlock`, which unlike a broken connection is an error that few libraries retry, and then
+/// `silent connection`.
 std::span<const model::WorkerFault> postgres_faults();
 
 /// Changes a client's messages so that their last statement fails. The server itself then aborts

@@ -105,7 +105,6 @@ void refuse_combinations(const Options& options) {
            "each trial has a single request or message");
     refuse(setup.messages != 1 && setup.messages != Setup().messages, "--messages",
            "each trial has a single request or message");
-    refuse(setup.within.has_value(), "--within", "its data is read only at the end of a trial");
     refuse(options.has_starts, "--at-start",
            "redeliver cannot tell where a service's start-up ends");
     refuse(setup.effects && (setup.mysql || setup.mongodb) && setup.is_isolated == false,
@@ -353,7 +352,7 @@ std::vector<ServerSpec> further_servers(const Options& options) {
                                }});
     };
     add_store("PostgreSQL", setup.postgres, postgres_store);
-    if (!servers.empty()) servers.back().faults = postgres_faults();
+    if (!servers.empty()) servers.back().faults = postgres_faults().first(1);
     add_store("MySQL", setup.mysql, mysql_store);
     add_store("MongoDB", setup.mongodb, mongodb_store);
     add_store("SQLite", setup.sqlite, sqlite_store);

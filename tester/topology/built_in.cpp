@@ -20,6 +20,7 @@
 #include "model/sqs/wire/protocol.h"
 #include "scenarios/json/units.h"
 #include "tester/servers/http_stub.h"
+#include "tester/servers/postgres_deadlock.h"
 #include "tester/servers/postgres_proxy.h"
 #include "tester/servers/real_redis.h"
 #include "tester/servers/schema_registry.h"
@@ -142,6 +143,16 @@ void check_servers(Options& options) {
         scenarios::json::option_number("--allow-port", port, 1, highest_port);
 }
 
+namespace {
+
+/// A broker's default puts that kind into the plan too, and must not bring it to PostgreSQL.
+bool asks_for_silence(const Options& options) {
+    return options.replayed || std::ranges::count(options.with, Fault::silent_connection) > 0 ||
+           std::ranges::count(options.only, Fault::silent_connection) > 0;
+}
+
+}  // namespace
+
 Topology topology_of(const Options& options) {
     const Setup& setup = options.setup;
     const ServerSpec broker = built_in_broker(setup.broker.value_or("redis"), options);
@@ -165,6 +176,12 @@ Topology topology_of(const Options& options) {
     } else {
         add_servers_of_worker(options, topology.servers);
     }
+    topology.has_open_ends =
+        options.replayed ? options.replayed->has_open_ends : options.fault_generation > 5;
+    if (topology.has_open_ends && asks_for_silence(options))
+        for (ServerSpec& server : topology.servers)
+            if (server.name == "PostgreSQL")
+                server.faults = postgres_faults().subspan(setup.is_application() ? 0 : 1);
     // PGHOSTADDR and PGSERVICE would win over the address of the copy.
     for (const EnvVariable& each : options.variables)
         if (each.name != "PGHOSTADDR" && each.name != "PGSERVICE" &&

@@ -135,14 +135,14 @@ bool came_with_kafka(Fault fault) {
 /// `allow_paths`, and version 10 `prepare`, `checks`, `compare_files` and CHECK. Version 11 adds
 /// several requests, and the fourth generation of faults. Version 12 adds `claims`, and version 13
 /// flows and `no_tls`. Version 14 adds schedules, and the fifth generation of faults. Version 15
-/// adds the claims of the sixth.
+/// adds the sixth, with its claims and lengths.
 std::uint64_t version_of(const Case& recorded) {
     const Setup& setup = recorded.setup;
     const TrialPlan plan = {.fault = recorded.fault, .then = recorded.then};
     int generation = 1;
     for (const PlannedFault& each : faults_of(plan))
         generation = std::max(generation, first_row(each.fault).generation);
-    if (generation_of(setup.claims) > 5) return 15;
+    if (std::max(generation, generation_of(setup.claims)) > 5 || recorded.has_open_ends) return 15;
     if (generation > 4 || setup.is_scheduled || plan.only_watches_schedule()) return 14;
     if (setup.has_flows() || setup.refuses_tls) return 13;
     if (!setup.claims.empty()) return 12;
@@ -182,6 +182,8 @@ std::string write_case(const Case& recorded) {
         answers.children.push_back(text_value(answer_line(claim, is_true)));
     if (!answers.children.empty()) put(document, "claims", std::move(answers));
     if (recorded.clock == Clock::runs) put(document, "clock", text_value("runs"));
+    if (recorded.has_open_ends)
+        put(document, "open_ends", Value{.kind = Value::Kind::boolean, .text = "true"});
     if (recorded.fault) put(document, "fault", fault_value(*recorded.fault));
     if (!recorded.then.empty()) {
         Value then = scenarios::json::list_value();
@@ -220,6 +222,7 @@ Case read_case(std::string_view text, const std::string& file) {
                       "found a line that is no answer, allowed is one that starts with yes or no");
     constexpr std::array<std::string_view, 1> clocks = {"runs"};
     if (in.choose("clock", clocks.size(), clocks) == 0) recorded.clock = Clock::runs;
+    in.boolean("open_ends", recorded.has_open_ends);
     if (const Value* const planned = in.take("fault"))
         recorded.fault = read_fault({file, *planned, "/fault"});
     if (const Value* const then = in.take("then")) {

@@ -54,7 +54,9 @@ FaultChoice choose_faults(const Options& options, const Topology& topology) {
     std::vector<std::string_view> by_option;
     std::vector<std::string_view> by_age;
     std::erase_if(faults, [&](Fault fault) {
-        const bool is_unwanted = std::ranges::count(options.without, fault) > 0;
+        const bool is_unwanted =
+            std::ranges::count(options.without, fault) > 0 ||
+            (options.only.empty() && std::ranges::count(options.without, base_of(fault)) > 0);
         const bool is_too_new = options.only.empty() &&
                                 first_row(fault).generation > options.fault_generation &&
                                 std::ranges::count(options.with, fault) == 0;

@@ -22,6 +22,8 @@ struct Case {
     std::vector<PlannedFault> then = {};
     Clock clock = Clock::stands;
     Breach breach;
+    /// Its fault has a length or a place that came with the sixth generation.
+    bool has_open_ends = false;
     friend bool operator==(const Case&, const Case&) = default;
 };
 

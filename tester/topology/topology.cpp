@@ -4,6 +4,10 @@
 
 namespace redeliver::tester {
 
+std::uint32_t Topology::replicas_of(const std::string& service) const {
+    return std::ranges::find(services, service, &Service::name)->replicas;
+}
+
 bool Topology::is_broker(const ServerSpec& server) const {
     return server.is_broker || std::ranges::count(services, server.name, &Service::broker) > 0;
 }
@@ -27,6 +31,7 @@ bool fits_application(Fault fault, const Setup& setup) {
 }
 
 std::string_view option_needed_by(Fault fault, const Setup& setup) {
+    if (base_of(fault) != fault) return {};
     if (fault == Fault::swapped) return setup.requests.size() > 1 ? "" : "two --request options";
     if (fault == Fault::deadlock)
         return setup.postgres && setup.is_application() ? ""

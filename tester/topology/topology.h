@@ -73,6 +73,10 @@ struct Topology {
     /// From --env-file.
     std::vector<EnvVariable> variables = {};
 
+    /// False for a file from before the sixth generation of faults, which keeps its lengths.
+    bool has_open_ends = true;
+
+    std::uint32_t replicas_of(const std::string& service) const;
     /// Whether it carries messages to a service.
     bool is_broker(const ServerSpec& server) const;
     /// The rows of its table that its place here allows.

@@ -69,6 +69,17 @@ void Injector::Controls::take_down(Milliseconds time) {
     injector_.begin_outage(server_, time);
 }
 
+void Injector::Controls::take_down_for_long() {
+    take_down(timing::far_future);
+    injector_.limits_.begin_outage(server_, worker_);
+}
+
+void Injector::Controls::pause_briefly() {
+    if (trial_.record.application && trial_.topology.replicas_of(worker_.service) == 1)
+        add_replica();
+    injector_.pause(id_, worker_, Injector::Length::brief);
+}
+
 void Injector::Controls::fail_over() {
     Gate& gate = trial_.gate;
     disturb();
@@ -85,7 +96,6 @@ void Injector::Controls::fail_over() {
 }
 
 void Injector::Controls::hold(std::optional<Milliseconds> length) {
-    sim::ensure(!is_executed(), "only a request that has not been executed is held");
     const Messages& messages = injector_.requests_.of(id_).messages;
     const std::uint32_t message = messages.empty() ? 0 : messages.back();
     if (trial_.faults.held) injector_.release_request();
@@ -164,6 +174,15 @@ void Injector::Controls::ignore() {
 }
 
 void Injector::Controls::hold_reply() {
+    const bool is_strict = Fault{fault_.name} != Fault::slow_reply;
+    if (is_strict && (!trial_.pool.has_clock() || !trial_.topology.has_open_ends))
+        return hold_reply_until_threshold();
+    disturb();
+    hold(timing::far_future);
+    injector_.limits_.begin_reply(id_, step(), worker_, is_strict);
+}
+
+void Injector::Controls::hold_reply_until_threshold() {
     std::optional<HeldReply>& held = injector_.held_reply_;
     if (held) trial_.gate.answer(held->connection);
     held = {&server_, fault_.name, id_, trial_.now()};

@@ -25,10 +25,12 @@ public:
     void kill_and_rename() override;
     void terminate() override { injector_.supervisor_.terminate(worker_); }
     void pause() override { injector_.pause(id_, worker_); }
+    void pause_briefly() override;
     void add_replica() override { injector_.supervisor_.add_replica(worker_.service); }
 
     void cut() override;
     void take_down(Milliseconds time) override;
+    void take_down_for_long() override;
     void fail_over() override;
     void hold_request(Milliseconds time) override { hold(time); }
     void hold_request_and_kill() override { hold(std::nullopt); }
@@ -47,6 +49,8 @@ public:
 
 private:
     void hold(std::optional<Milliseconds> length);
+    /// For workers in real time, and for files that were written with this length.
+    void hold_reply_until_threshold();
     bool is_executed() const;
     const Step& step() const { return injector_.requests_.of(id_).step.value(); }
 

@@ -100,6 +100,13 @@ std::uint16_t Gate::port_of(ClientId client, const model::Server& server) const 
     return std::ranges::find(clients_.at(client).listeners, &server, &Listener::server)->port;
 }
 
+std::vector<std::uint16_t> Gate::ports_of(ClientId client, const model::Server& server) const {
+    std::vector<std::uint16_t> ports;
+    for (const Listener& listener : clients_.at(client).listeners)
+        if (listener.server == &server && listener.port != 0) ports.push_back(listener.port);
+    return ports;
+}
+
 bool Gate::await_disconnect(ClientId client, std::chrono::milliseconds timeout) {
     const Moment deadline = std::chrono::steady_clock::now() + timeout;
     for (const ConnectionId id : connections_of(client)) {

@@ -78,6 +78,7 @@ public:
         authority_ = std::move(authority);
     }
     std::uint16_t port_of(ClientId client, const model::Server& server) const;
+    std::vector<std::uint16_t> ports_of(ClientId client, const model::Server& server) const;
     bool serves(ClientId client, const model::Server& server) const;
     bool has_listened_on(std::uint16_t port) const { return ports_.contains(port); }
     /// Waits for the connections of a killed process to close. False if one stays open.

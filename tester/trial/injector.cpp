@@ -25,6 +25,7 @@ Injector::Injector(TrialState& trial, Timeline& timeline, Ledger& ledger, Caller
 
 void Injector::begin(Messages messages) {
     if (messages.empty()) return;
+    if (trial_.plan.fault) children_.count();
     for (const std::uint32_t message : ledger_.with_role(Ledger::Role::expected))
         if (fires_at(Fault::published_twice, publish_step, message))
             messages.insert(std::ranges::find(messages, message), message);
@@ -49,8 +50,10 @@ void Injector::begin(Messages messages) {
         row->when_idle(controls);
     }
     inject_at_schedule();
+    break_idle_connections();
     const auto& outage = trial_.faults.outage;
     if (!add_planned_replica() && publisher_.has_postponed() && !recovery_breaks_.is_active() &&
+        !trial_.faults.idle_wait &&
         (!outage || trial_.servers.at(outage->server).is_cached_by_clients()))
         publisher_.publish_first_round();
 }
@@ -63,6 +66,24 @@ void Injector::inject_at_schedule() {
         if (service.replicas == 1 && trial_.plan.staging.replicas.contains(service.name))
             supervisor_.add_replica(service.name);
     trial_.record.application.value().may_run_twice = trial_.plan.staging.replicas;
+}
+
+void Injector::break_idle_connections() {
+    if (!trial_.pool.has_clock()) return;
+    const auto fires = [&](Fault fault, std::string_view moment) {
+        return fires_at(fault, moment, moment == schedule_step ? 1 : 0);
+    };
+    if (fires(Fault::idle_break, idle_step) || fires(Fault::idle_break, schedule_step))
+        return idle_break_.begin(IdleBreak::How::reset, trial_.servers.all());
+    std::vector<model::Server*> silenced;
+    for (model::Server* const server : trial_.servers.all()) {
+        if (!trial_.servers.can_go_silent(*server)) continue;
+        silenced.push_back(server);
+        if (fires(Fault::silent_connection, idle_step_of(server->name())))
+            return idle_break_.begin(IdleBreak::How::silence, {server});
+    }
+    if (fires(Fault::silent_connection, schedule_step))
+        idle_break_.begin(IdleBreak::How::silence, silenced);
 }
 
 std::optional<Milliseconds> Injector::wait_before_restart() const {
@@ -138,10 +159,10 @@ void Injector::log(const WorkerFault& row, ConnectionId id, const Worker& worker
     const bool cuts = fault == Fault::request_lost || fault == Fault::answer_lost;
     const bool crashes =
         kills(fault) || fault == Fault::killed_twice || fault == Fault::child_killed;
-    const Event::Kind kind = crashes                  ? Event::Kind::crashed
-                             : cuts                   ? Event::Kind::cut
-                             : fault == Fault::paused ? Event::Kind::paused
-                                                      : Event::Kind::other_fault;
+    const Event::Kind kind = crashes                           ? Event::Kind::crashed
+                             : cuts                            ? Event::Kind::cut
+                             : base_of(fault) == Fault::paused ? Event::Kind::paused
+                                                               : Event::Kind::other_fault;
     Event& event = timeline_.log(kind, worker.name, step.message,
                                  fmt::format("{}: {}", fault.name, step.command));
     event.fault = fault;
@@ -150,6 +171,7 @@ void Injector::log(const WorkerFault& row, ConnectionId id, const Worker& worker
 }
 
 bool Injector::breaks_at(ConnectionId id, Worker& worker, const model::Request& request) {
+    if (idle_break_.strikes_at(id, worker)) return true;
     if (!publisher_.has_postponed()) recovery_breaks_.end();
     return recovery_breaks_.is_active() && recovery_breaks_.breaks_at(id, worker, request);
 }
@@ -157,6 +179,7 @@ bool Injector::breaks_at(ConnectionId id, Worker& worker, const model::Request& 
 void Injector::after_poll() {
     continue_resumed();
     silent_.attend();
+    limits_.attend();
 }
 
 bool Injector::holds(ConnectionId id) {
@@ -195,7 +218,10 @@ std::optional<std::string> Injector::attend() {
 void Injector::end_overdue() {
     attend();
     const auto& outage = trial_.faults.outage;
-    if (outage && outage->left(trial_.progress, trial_.now()) <= Milliseconds::zero()) end_outage();
+    if (outage && (trial_.faults.open_end
+                       ? limits_.finds_no_pause()
+                       : outage->left(trial_.progress, trial_.now()) <= Milliseconds::zero()))
+        end_outage();
 }
 
 bool Injector::has_late_duplicate() const {
@@ -215,13 +241,13 @@ void Injector::publish_late_duplicate() {
     }
 }
 
-void Injector::pause(ConnectionId id, Worker& worker) {
+void Injector::pause(ConnectionId id, Worker& worker, Length length) {
     Gate& gate = trial_.gate;
     // One at a time, so that another worker is there to take over.
     if (trial_.faults.pause) resume();
     worker.child->signal(SIGSTOP);
     trial_.faults.pause = {worker.index, std::exchange(worker.state, Worker::State::paused),
-                           trial_.progress.skipped};
+                           trial_.progress.skipped, length == Length::brief};
     trial_.progress.jumps_in_pause = 0;
     // A push is on its way already, so the worker has it when it wakes up.
     if (const model::Request* const request =
@@ -231,6 +257,7 @@ void Injector::pause(ConnectionId id, Worker& worker) {
         finish_request_(id, worker);
         gate.answer(id);
     }
+    if (length == Length::brief) return;
     for (model::Server* const broker : trial_.servers.brokers()) {
         broker->time_out_client(gate.port_of(worker.client, *broker));
         // Such a broker closes the connection.
@@ -276,6 +303,7 @@ void Injector::release_request() {
     const ActiveFaults::HeldRequest held = *std::exchange(trial_.faults.held, std::nullopt);
     trial_.progress.moved = trial_.now();
     trial_.memory.restart_waits();
+    if (trial_.faults.open_end) return release_reply(held);
     Worker& worker = trial_.pool.workers().at(held.worker);
     if (!worker.child || worker.client != held.client) return;
     if (held.length) {
@@ -298,6 +326,14 @@ void Injector::release_request() {
     }
     timeline_.log(Event::Kind::crashed, worker.name, held.message, "is killed");
     supervisor_.restart(worker);
+}
+
+void Injector::release_reply(const ActiveFaults::HeldRequest& held) {
+    limits_.end(has_running_query() ? LastingFault::End::lock : LastingFault::End::horizon);
+    trial_.progress.rounds = 0;
+    timeline_.log(Event::Kind::resumed, "", held.message,
+                  fmt::format("the reply to {} is sent", trial_.record.lasting.value().call));
+    trial_.gate.answer(held.connection);
 }
 
 bool Injector::has_running_query() const {
@@ -339,6 +375,7 @@ void Injector::end_outage() {
     // The servers' clocks have stood still for the part that passed in real time.
     if (!trial_.do_server_clocks_run() && trial_.servers.have_own_clocks())
         trial_.pass_server_time(std::chrono::floor<Milliseconds>(trial_.now() - outage.began));
+    if (trial_.faults.open_end) limits_.end(LastingFault::End::horizon);
     trial_.gate.end_outage();
     timeline_.log(Event::Kind::server_back, "", 0, outage.server_name + " is back").server =
         outage.server_name;
@@ -361,6 +398,8 @@ void Injector::end_server_faults() {
 
 void Injector::end_all() {
     if (trial_.faults.pause) resume();
+    limits_.finish();
+    children_.find_missing();
     end_server_faults();
     silent_.reset_all();
     if (held_reply_) trial_.gate.answer(held_reply_->connection);

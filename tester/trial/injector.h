@@ -7,7 +7,10 @@
 #include <string>
 #include <string_view>
 
+#include "tester/trial/child_watch.h"
+#include "tester/trial/idle_break.h"
 #include "tester/trial/job_backlog.h"
+#include "tester/trial/limit_watch.h"
 #include "tester/trial/publisher.h"
 #include "tester/trial/recovery_breaks.h"
 #include "tester/trial/requests.h"
@@ -54,6 +57,7 @@ public:
     void resume();
     void release_request();
     void end_outage();
+    void continue_idle_break() { idle_break_.proceed(); }
     /// Workers that retry at once never let the trial settle, where faults usually end.
     void end_overdue();
     /// Leaves the workers and servers as the next trial needs them.
@@ -82,11 +86,14 @@ private:
     /// Starts the second replica that the plan wants before the request. Returns whether it has.
     bool add_planned_replica();
     void inject_at_schedule();
+    void break_idle_connections();
     /// Sends SIGCONT to a worker that has resumed, once the reply to its held request is there.
     void continue_resumed();
     void log(const WorkerFault& row, ConnectionId id, const Worker& worker);
-    void pause(ConnectionId id, Worker& worker);
+    enum class Length : std::uint8_t { brief, usual };
+    void pause(ConnectionId id, Worker& worker, Length length = Length::usual);
     void begin_outage(model::Server& server, Milliseconds length);
+    void release_reply(const ActiveFaults::HeldRequest& held);
     /// Whether a database has yet to answer a step.
     bool has_running_query() const;
     std::size_t connections_to(const Worker& worker, const model::Server& server) const;
@@ -105,6 +112,9 @@ private:
     RecoveryBreaks recovery_breaks_{trial_, timeline_};
     Rollout rollout_{trial_, timeline_, publisher_, supervisor_};
     JobBacklog backlog_{trial_, caller_};
+    ChildWatch children_{trial_};
+    LimitWatch limits_{trial_};
+    IdleBreak idle_break_{trial_, timeline_, supervisor_, silent_, children_};
 };
 
 /// The faults of a plan, each as the kind whose row is carried out.

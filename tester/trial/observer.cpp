@@ -32,6 +32,7 @@ Snapshot Observer::take(std::optional<std::string> busy_with) {
                  .only_tries_request = trial_.plan.only_tries_request,
                  .only_waits = trial_.plan.only_waits,
                  .may_drop_job = trial_.plan.has(Fault::always_fails),
+                 .only_measures = trial_.record.only_measures(),
                  .settles_for = trial_.plan.staging.settles_for,
                  .watch_for = trial_.plan.staging.watch_for,
                  .watch_jump = trial_.plan.staging.watch_jump},

@@ -16,6 +16,12 @@ using Skipped = RequestHistory::Skipped;
 
 constexpr std::size_t max_shapes = 10'000;
 
+bool subscribes(const model::Request& request) {
+    const std::string_view verb = std::string_view(request.name).substr(0, request.name.find(' '));
+    return request.joins_group || verb == "LISTEN" ||
+           (verb.ends_with("SUBSCRIBE") && !verb.ends_with("UNSUBSCRIBE"));
+}
+
 }  // namespace
 
 void Requests::observe(ConnectionId id, Worker& worker, const model::Request& request) {
@@ -31,6 +37,7 @@ void Requests::observe(ConnectionId id, Worker& worker, const model::Request& re
         if (request.role == RequestRole::waiting)
             trial_.record.poll_stacks.insert(stacks.begin(), stacks.end());
     }
+    if (subscribes(request)) worker.subscriptions.insert(id);
     trial_.seen.servers.emplace(connection.server->name());
     if (connection.server == &trial_.broker_of(worker)) trial_.pool.check_reach(worker, connection);
     if (id > worker.last_connection) trial_.pool.add_to_clock(worker, connection);
@@ -402,7 +409,7 @@ std::uint32_t Requests::max_occurrences(const Exchange& exchange) const {
     // The trial has a fixed length, and every run repeats the steps.
     if (trial_.setup.is_scheduled) return usual * (usual + trial_.progress.rounds);
     // Retries during an outage or after skipped time are no sign of a loop.
-    return usual + 3 * trial_.progress.rounds +
+    return usual + 3 * trial_.progress.rounds + trial_.faults.steps_in_fault +
            (trial_.faults.recurring ? usual * trial_.faults.recurring->times : 0) +
            (trial_.faults.has_had_outage ? usual : 0);
 }

@@ -73,6 +73,11 @@ std::vector<const WorkerFault*> ServerSet::idle_faults() const {
     return rows;
 }
 
+bool ServerSet::can_go_silent(const model::Server& server) const {
+    return std::ranges::count(faults_of(server), Fault::silent_connection.name,
+                              &WorkerFault::name) > 0;
+}
+
 bool ServerSet::have_own_clocks() const {
     return std::ranges::all_of(brokers_, &model::Server::has_own_clock);
 }

@@ -45,6 +45,7 @@ public:
     /// The general rows and those of the entry that have a `when_idle`.
     std::vector<const WorkerFault*> idle_faults() const;
     /// False if a broker follows the machine's clock, so that no time can be skipped.
+    bool can_go_silent(const model::Server& server) const;
     bool have_own_clocks() const;
 
 private:

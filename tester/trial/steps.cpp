@@ -115,6 +115,9 @@ void Steps::note_role(StepTraits& traits, const Worker& worker,
 }
 
 void Steps::note_catching_up(const Step& step) {
+    if (auto& pause = trial_.faults.pause;
+        pause && trial_.pool.workers().at(pause->worker).service == step.service)
+        pause->overtaken = trial_.progress.skipped;
     std::optional<ActiveFaults::HeldRequest>& held = trial_.faults.held;
     if (held && held->awaited && step.repeats(*held->awaited))
         held->length = std::min(held->length.value(),
@@ -242,7 +245,7 @@ void Steps::finish_in_application(ConnectionId id, Worker& worker) {
     traits.changes_broker = traits.is_for_broker && connection.reply.changed_data;
     traits.is_incidental = step.occurrence > most_occurrences;
     traits.settles = meaning == Meaning::settles;
-    if (traits.is_incidental)
+    if (traits.is_incidental && !trial_.record.lasting)
         trial_.seen.requests.add_skipped(step.name(), RequestHistory::Skipped::repeated);
     const Event::Kind kind = traits.is_fetch               ? Event::Kind::delivered
                              : meaning == Meaning::settles ? Event::Kind::acknowledged

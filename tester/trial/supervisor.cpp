@@ -29,6 +29,12 @@ void Supervisor::restart(Worker& worker, std::string_view reason) {
     trial_.progress.moved = trial_.now();
 }
 
+void Supervisor::stop_stand_in(Worker& worker) {
+    trial_.pool.stop(worker);
+    timeline_.log(Event::Kind::stopped, worker.name, 0,
+                  "is stopped, to see whether the others work");
+}
+
 void Supervisor::terminate(Worker& worker) {
     worker.child->signal(SIGTERM);
     worker.state = Worker::State::leaving;
@@ -82,7 +88,7 @@ void Supervisor::handle_exit(Worker& worker, const Child::End& end) {
         application->has_replica_exited = true;
         return;
     }
-    if (!worker.cut_off.empty() && !was_leaving) {
+    if ((!worker.cut_off.empty() || trial_.record.only_measures()) && !was_leaving) {
         for (const auto& [server, connections] : worker.cut_off)
             trial_.seen.fatal_outages.emplace(trial_.servers.at(server).name());
         trial_.seen.was_restarted = true;

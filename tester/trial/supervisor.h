@@ -19,6 +19,8 @@ public:
     void add_replica(const std::string& service);
     /// During an outage, the new process starts when that is over.
     void restart(Worker& worker, std::string_view reason = start_reason::killed);
+    /// A healthy replica would hide one that does not work.
+    void stop_stand_in(Worker& worker);
     void terminate(Worker& worker);
     /// The same, but the service's spare worker takes its place, if that still runs.
     void replace(Worker& worker);

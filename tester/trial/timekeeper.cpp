@@ -259,6 +259,7 @@ void Timekeeper::jump_all_clocks(const Jump& jump) {
     are_asleep_ = false;
     ++progress.jumps;
     ++progress.jumps_in_pause;
+    progress.last_excess = jump.excess;
     progress.jumped_after = progress.moved;
     progress.last_jump = trial_.now();
     trial_.poll_timeout = {};

@@ -18,6 +18,8 @@ std::chrono::microseconds Timeline::next_moment() const {
 Event& Timeline::log(Event::Kind kind, const std::string& who, std::uint32_t message,
                      std::string what) {
     const auto at = next_moment();
+    if (kind == Event::Kind::published)
+        trial_.progress.skipped_at_publish = trial_.progress.skipped;
     // Time is skipped in many small jumps, which become one event.
     if (kind != Event::Kind::time_passed) page_.flush_output(trial_.record, at);
     Event& event = trial_.record.events.emplace_back(Event{.kind = kind,

@@ -358,12 +358,8 @@ void Trial::carry_out(const Jump& jump, const std::string& /*reason*/) {
 }
 
 void Trial::carry_out(const Probe& probe, const std::string& /*reason*/) {
-    for (const std::size_t index : probe.stopped) {
-        Worker& worker = state_.pool.workers().at(index);
-        state_.pool.stop(worker);
-        timeline_.log(Event::Kind::stopped, worker.name, 0,
-                      "is stopped, to see whether the others work");
-    }
+    for (const std::size_t index : probe.stopped)
+        supervisor_.stop_stand_in(state_.pool.workers().at(index));
     state_.has_marked_workers |= probe.role == Ledger::Role::probe;
     publisher_.publish({ledger_.add_extra(probe.role)});
 }
@@ -380,6 +376,7 @@ void Trial::carry_out(Proceed next, const std::string& /*reason*/) {
     case Proceed::resume: return injector_.resume();
     case Proceed::release_request: return injector_.release_request();
     case Proceed::end_outage: return injector_.end_outage();
+    case Proceed::continue_idle_break: return injector_.continue_idle_break();
     case Proceed::ask_about_recovery:
         share_recoveries();
         Memory::Stretch& stretch = state_.memory.stretch.value();

@@ -66,6 +66,8 @@ struct WorkerProcess : Program {
     std::map<std::string, std::uint32_t> polls = {};
     /// The process group behind each connection to a broker that pushes.
     std::map<ConnectionId, pid_t> process_groups = {};
+    /// The connections on which it has subscribed to something.
+    std::set<ConnectionId> subscriptions = {};
     /// Its next write to that broker kills it.
     bool is_armed = false;
     /// Its pause is over, and it has yet to get SIGCONT.

@@ -11,6 +11,7 @@
 #include "tester/endings/failed_jobs.h"
 #include "tester/endings/questions.h"
 #include "tester/endings/repeatable_mails.h"
+#include "tester/verdict/given_up.h"
 
 namespace redeliver::tester {
 namespace {
@@ -51,6 +52,7 @@ public:
         if (plan_.has(Fault::requests_overlap)) check_overlap();
         if (has_job_kept_failing()) check_failed_job();
         check_unfinished_work();
+        if (record_.only_measures()) assess_limit(reference_.get(), record_);
         widen_assumptions();
         name_requests();
         for (const Assumption& each : result_.assumptions)
@@ -95,7 +97,11 @@ private:
     }
 
     void compare_schedule(const TrialWrites& writes) {
-        comparison() = check_schedule(references_.schedule(), writes);
+        Milliseconds last_fault{0};
+        for (const Event& event : record_.events)
+            if (event.kind == Event::Kind::cut)
+                last_fault = std::chrono::floor<Milliseconds>(event.at);
+        comparison() = check_schedule(references_.schedule(), writes, last_fault);
         std::erase_if(result_.differences, [&](const TableDifference& each) {
             const auto answer = best_effort_answer(setup_.claims, each.table);
             if (!answer || each.kind == TableDifference::Kind::lost) return false;
@@ -165,6 +171,7 @@ private:
             .answers = &setup_.claims,
             .is_literal = reading_ == Reading::literal};
         if (!compare_with_reference(writes, circumstances)) return;
+        if (record_.has_worker_clock && !setup_.is_scheduled) measure_delay(writes);
         if (reading_ == Reading::usual) allow_best_effort(writes, baseline, circumstances);
         name_what_controls_excuse(writes, circumstances);
         if (!plan_.has(Fault::requests_overlap)) result_.serial_endings.clear();
@@ -179,6 +186,27 @@ private:
             result_.stranded = result_.unfinished_jobs.empty() ? stranded_rows(*reference_, writes)
                                                                : result_.unfinished_jobs;
         note_exited_replica();
+    }
+
+    /// Each change that is compared counts from the last request before it.
+    void measure_delay(const TrialWrites& writes) {
+        for (const Change& change : reference_->changes_of(writes)) {
+            // A copy, or an update that changes nothing, comes after the work is done.
+            std::size_t last = change.writes.front();
+            for (const std::size_t i : change.writes)
+                if (const Write& each = writes.writes[i]; each.before && each.before != each.after)
+                    last = i;
+            const Write& write = writes.writes[last];
+            if (!write.clock) continue;
+            const auto at = *write.clock - writes.began;
+            std::optional<std::chrono::microseconds> sent;
+            for (const Event& event : record_.events)
+                if (event.kind == Event::Kind::published && event.at <= at + timing::margin)
+                    sent = event.at;
+            if (!sent) continue;
+            Milliseconds& delay = record_.delays[1];
+            delay = std::max(delay, std::chrono::floor<Milliseconds>(at - *sent));
+        }
     }
 
     void note_exited_replica() {

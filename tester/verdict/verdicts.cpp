@@ -61,7 +61,7 @@ Record Verdicts::conclude(const Observation& trial, Kind kind) const {
     }
     if (trial.plan.only_watches_schedule()) {
         // Fresh processes have the time of the watch, which matters to a job for office hours.
-        if (trial.plan.has(Fault::deployment) && trial.plan.processes == Processes::kept &&
+        if (!trial.plan.has(Fault::second_replica) && trial.plan.processes == Processes::kept &&
             !has_right_data(record))
             return in_fresh_processes();
         excuse_schedule_of_request(record.application.value());

@@ -42,7 +42,7 @@ std::string words_of(const Probe& probe) {
 std::string words_of(Proceed next) {
     return word(next, std::array{"publish postponed", "publish second round", "publish duplicate",
                                  "send request", "restart all", "resume", "release request",
-                                 "end outage", "ask about recovery"});
+                                 "end outage", "continue idle break", "ask about recovery"});
 }
 std::string words_of(const End& end) {
     return word(end.kind, std::array{"end", "started", "undecided", "spoilt"}) +
@@ -135,6 +135,24 @@ const std::vector<Row> rows = {
                                                              .awaited = Step()};
      },
      "release request"},
+
+    // Faults whose end depends on the program.
+    {"ends a lasting outage when the program has reacted",
+     [](Scene& s) {
+         s.application().outage(timing::far_future).trial.faults.open_end = {.has_reacted = true};
+     },
+     "end outage"},
+    {"ends it at the horizon",
+     [](Scene& s) {
+         s.application().outage(timing::far_future).skipped(2h).trial.faults.open_end.emplace();
+     },
+     "end outage"},
+    {"resumes a short pause that nobody has used",
+     [](Scene& s) { s.application().skipped(12s).trial.faults.pause = {.is_short = true}; },
+     "resume"},
+    {"gives a standby a quarter of the horizon to take over",
+     [](Scene& s) { s.application().skipped(30min).trial.faults.idle_wait.emplace(); },
+     "continue idle break"},
 
     // Jumps that disturb nothing.
     {"passes the polls of an application", [](Scene& s) { s.resting_application(); },

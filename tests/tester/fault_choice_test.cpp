@@ -45,7 +45,16 @@ TEST(ChooseFaults, HasOutagesAndDuplicatesByDefault) {
                                              Fault::long_outage, Fault::published_twice}));
     EXPECT_THAT(choice.faults, Not(Contains(Fault::empty_restart)));
     EXPECT_EQ(choice.left_out, "");
-    EXPECT_EQ(choice_with("").faults, choice.faults);
+    EXPECT_EQ(choice_of(file_with(R"("worker_file": 14)")).faults, choice.faults);
+}
+
+TEST(ChooseFaults, LeavesOutAVariantWithItsBaseAndForAnOlderFile) {
+    const std::vector variants = {Fault::lasting_outage, Fault::idle_break, Fault::short_pause,
+                                  Fault::slow_reply};
+    EXPECT_THAT(choice_of({}).faults, IsSupersetOf(variants));
+    for (const char* const members :
+         {R"("worker_file": 13)", R"("worker_file": 14, "without": ["outage", "paused", "slow"])"})
+        EXPECT_THAT(choice_of(file_with(members)).faults, Each(Not(testing::AnyOfArray(variants))));
 }
 
 TEST(ChooseFaults, AddsAndRemovesKinds) {

@@ -139,7 +139,7 @@ class ReleasedFiles(WithOneMessage):
         old = ("killed-before", "killed-after", "request-lost", "answer-lost", "paused", "terminated")
         without = [word for kind in (*old, "renamed") for word in ("--without", kind)]
         newer = "break during recovery, published twice, short outage, long outage, rolling deployment"
-        texts = ["0 of 0 tried", f"{newer}, because {reason}"]
+        texts = ["0 of 0 tried", f"slow reply, {newer}, idle break, lasting outage, because {reason}"]
         self.gives(2, texts, *arguments[:1], *without, *arguments[1:])
 
     def test_worker_file(self):
