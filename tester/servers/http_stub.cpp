@@ -24,21 +24,25 @@ constexpr model::WorkerFault failed_call = {
     .name = "failed",
     .sentence = "the HTTP stub answers {} with 503 and does nothing",
     .before = model::inject_and_disturb};
-constexpr model::WorkerFault slow_row(std::string_view name, bool only_measures) {
-    return {.name = name,
-            .sentence = "the HTTP stub takes a long time to answer {}",
-            .before =
-                [](model::FaultControls& controls) {
-                    controls.inject();
-                    controls.execute();
-                },
-            .after = [](model::FaultControls& controls) { controls.hold_reply(); },
-            .needs_clock = only_measures,
-            .is_default = only_measures,
-            .generation = only_measures ? 6 : 1};
-}
-constexpr model::WorkerFault slow_call = slow_row("slow", false);
-constexpr model::WorkerFault slow_reply = slow_row("slow reply", true);
+constexpr auto execute_call = [](model::FaultControls& controls) {
+    controls.inject();
+    controls.execute();
+};
+constexpr auto hold_its_reply = [](model::FaultControls& controls) { controls.hold_reply(); };
+constexpr model::WorkerFault slow_call = {
+    .name = "slow",
+    .sentence = "the HTTP stub answers {} only after a long time",
+    .before = execute_call,
+    .after = hold_its_reply,
+    .is_default = false};
+/// The same fault, but repeated work is a limit and no finding.
+constexpr model::WorkerFault slow_reply = {
+    .name = "slow reply",
+    .sentence = "the HTTP stub answers {} only after a long time",
+    .before = execute_call,
+    .after = hold_its_reply,
+    .needs_clock = true,
+    .generation = 6};
 constexpr std::array stub_faults = {failed_call, slow_call, slow_reply};
 
 std::string field_of(const model::http::Request& request, const std::string& name) {
