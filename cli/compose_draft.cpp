@@ -42,13 +42,23 @@ scenarios::json::Value typed_members(TestOptions options) {
 }
 
 void add_compose_draft(const std::vector<std::string>& files, InitWorkerOptions& options) {
-    const compose::Draft draft =
-        draft_of(compose::read_project(files, shell_variables()), typed_members(options.test));
+    // The usual patterns of .gitignore and .dockerignore, `.env*` and `*.env`, both fit this name.
+    options.variables_file =
+        ".env.redeliver/" + compose::Path(options.file).stem().string() + ".env";
+    const compose::Draft draft = draft_of(compose::read_project(files, shell_variables()),
+                                          typed_members(options.test), options.variables_file);
     TestOptions drafted = tester::read_worker_file(draft.text, options.file);
-    check_for_file(drafted, read_file);
+    check_for_file(drafted, [&](const std::string& file) {
+        return file == options.variables_file ? draft.variables : read_file(file);
+    });
+    options.variables = draft.variables;
     options.draft = draft.text;
     options.notes = {fmt::format("drafted     from {}; read each CHECK comment before you run it",
                                  fmt::join(files, " and "))};
+    if (!draft.variables.empty())
+        options.notes.push_back(
+            fmt::format("copied      the values of your env files to {}, which git ignores",
+                        options.variables_file));
     if (!draft.lacking.empty())
         options.notes.push_back(fmt::format("lacking     {}", fmt::join(draft.lacking, ", ")));
 }

@@ -104,7 +104,7 @@ std::string read_file(const std::string& path) {
     return read_all(file, path);
 }
 
-void write_file(const std::filesystem::path& path, std::string_view text) {
+void write_file(const std::filesystem::path& path, std::string_view text, Readers readers) {
     make_folder(path.parent_path());
     std::string name = path.string() + ".XXXXXX";
     Descriptor file(::mkostemp(name.data(), O_CLOEXEC));
@@ -113,8 +113,8 @@ void write_file(const std::filesystem::path& path, std::string_view text) {
     Output output(file.number(), path.string());
     output.print(text);
     output.flush();
-    constexpr ::mode_t usual = 0644;
-    if (::fchmod(file.number(), usual) != 0 || file.close() != 0)
+    const ::mode_t mode = readers == Readers::owner ? 0600 : 0644;
+    if (::fchmod(file.number(), mode) != 0 || file.close() != 0)
         throw OutputError("cannot write " + path.string(), errno);
     aside.rename_to(path);
 }

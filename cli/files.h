@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <functional>
 #include <optional>
@@ -14,9 +15,12 @@ namespace redeliver::cli {
 /// than any scenario or case may be.
 std::string read_file(const std::string& path);
 
+enum class Readers : std::uint8_t { anybody, owner };
+
 /// Writes a file as a whole or not at all: aside, in the same folder, then renamed. Makes the
 /// folders on the way. Throws OutputError, and leaves nothing half-written behind.
-void write_file(const std::filesystem::path& path, std::string_view text);
+void write_file(const std::filesystem::path& path, std::string_view text,
+                Readers readers = Readers::anybody);
 
 /// Makes a folder and writes a file in it, which is gone again. Throws OutputError: better now than
 /// after an hour of trials.

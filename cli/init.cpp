@@ -57,6 +57,11 @@ ExitCode init(const InitOptions& options, Streams& streams) {
 
 ExitCode init_worker(const InitWorkerOptions& options, Streams& streams) {
     refuse_file(options.file);
+    if (!options.variables.empty()) {
+        const std::filesystem::path file = std::filesystem::absolute(options.variables_file);
+        write_file(file.parent_path() / ".gitignore", "*\n");
+        write_file(file, options.variables, Readers::owner);
+    }
     write_file(std::filesystem::absolute(options.file),
                options.draft ? *options.draft : worker_file_text(options.test));
     for (const std::string& note : options.notes)

@@ -25,6 +25,9 @@ struct InitWorkerOptions {
     TestOptions test;
     /// The text of the file, if it was drafted from a compose file.
     std::optional<std::string> draft = {};
+    /// The values of its env files, and the file for them. Empty if it needs none.
+    std::string variables = {};
+    std::string variables_file = {};
     /// Lines to print about the draft.
     std::vector<std::string> notes = {};
 };

@@ -74,9 +74,12 @@ add_folder_library(tester
         compose/dockerfile.cpp
         compose/document.cpp
         compose/draft.cpp
+        compose/env_lines.cpp
         compose/files.cpp
         compose/images.cpp
+        compose/keys.cpp
         compose/merge.cpp
+        compose/paths.cpp
         compose/project.cpp
         compose/sheet.cpp
         compose/text.cpp

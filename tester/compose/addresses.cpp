@@ -19,22 +19,20 @@ void add_address(std::string host, std::uint16_t port, std::vector<std::string>&
 }
 
 /// Kafka's advertised listeners, such as `INTERNAL://kafka:29092`.
-std::vector<std::string> listeners_of(const Container& container, const Project& project) {
+std::vector<std::string> listeners_of(const Container& container) {
     for (const char* const name : {"KAFKA_ADVERTISED_LISTENERS", "KAFKA_CFG_ADVERTISED_LISTENERS"})
-        if (const auto text = project.variable(container, name))
-            return fields_of(text->value(), ", \n");
+        if (const auto text = container.variable(name)) return fields_of(text->value(), ", \n");
     return {};
 }
 
 /// The image's port, and any other that a variable or `--port` names.
-std::set<std::uint16_t> server_ports(const Container& container, const Project& project) {
+std::set<std::uint16_t> server_ports(const Container& container) {
     std::set<std::uint16_t> ports = {container.known->port};
     const auto add = [&](const std::string& text) {
         if (const auto port = small_number(text)) ports.insert(*port);
     };
     const auto add_variable = [&](const char* server, const char* name) {
-        if (container.is_server(server))
-            add(project.variable(container, name).value_or(Text()).value());
+        if (container.is_server(server)) add(container.variable(name).value_or(Text()).value());
     };
     add_variable("postgres", "PGPORT");
     add_variable("postgres", "LISTEN_PORT");
@@ -65,8 +63,8 @@ std::set<std::string> services_on(std::uint16_t port, const Project& project) {
 
 std::vector<std::string> server_addresses(const Container& container, const Project& project) {
     std::vector<std::string> addresses;
-    std::set<std::uint16_t> ports = server_ports(container, project);
-    for (const std::string& listener : listeners_of(container, project)) {
+    std::set<std::uint16_t> ports = server_ports(container);
+    for (const std::string& listener : listeners_of(container)) {
         const std::vector<std::string> parts = fields_of(listener, ":/");
         const auto port = parts.empty() ? std::nullopt : small_number(parts.back());
         if (!port || !container.is_server("kafka")) continue;

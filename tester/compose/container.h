@@ -1,13 +1,12 @@
 #pragma once
 
-#include "tester/compose/document.h"
+#include "tester/compose/merge.h"
 #include "tester/compose/project.h"
 
 namespace redeliver::tester::compose {
 
-/// Reads one of the merged `services`, with its Dockerfile and env files. Its paths start at
-/// `folder`. Throws scenarios::BadInput.
-Container read_container(const Node& service, const Node& services, const Path& folder,
-                         Variables& variables);
+/// Reads one of the merged `services`, with its Dockerfile and env files. Throws
+/// scenarios::BadInput.
+Container read_container(const Node& service, Merged& merged);
 
 }  // namespace redeliver::tester::compose

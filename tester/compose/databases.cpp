@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "tester/compose/paths.h"
+
 namespace redeliver::tester::compose {
 namespace {
 
@@ -31,11 +33,10 @@ public:
     }
 
 private:
-    Text setting(const Container& container, const std::vector<std::string>& names,
-                 Text fallback) const {
+    static Text setting(const Container& container, const std::vector<std::string>& names,
+                        Text fallback) {
         for (const std::string& name : names)
-            if (const auto text = project_.variable(container, name);
-                text && !text->value().empty())
+            if (const auto text = container.variable(name); text && !text->value().empty())
                 return *text;
         return fallback;
     }
@@ -50,6 +51,14 @@ private:
         if (postgres_databases_.insert(database.value()).second)
             commands_.push_back(
                 {fmt::format("createdb -O {} -- {}", user.word(), database.word())});
+        for (const char* const extension : {"postgis", "pgvector", "timescaledb"})
+            if (const std::string image = container.image.value() + container.stage.base_image;
+                image.find(extension) != std::string::npos)
+                commands_.push_back(
+                    {"",
+                     {fmt::format("The image of {} has {}. Install that for this machine's "
+                                  "PostgreSQL, and create the extension if the image does.",
+                                  container.name, extension)}});
         add_files(
             container, ".sql",
             fmt::format("psql -Xq -v ON_ERROR_STOP=1 -U {} -d {}", user.word(), database.word()),
@@ -83,7 +92,7 @@ private:
             } else if (name.string().ends_with(".sql.gz")) {
                 command.text = fmt::format("gzip -dc {} | {}", path_word(file), client);
             } else if (name.extension() == ".sh") {
-                command = environment_of(container, project_, ".");
+                command = environment_of(container, project_);
                 command.text =
                     fmt::format("({}{}bash {})", command.text, script_variables, path_word(file));
                 command.checks.push_back(

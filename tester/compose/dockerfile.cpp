@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 #include <optional>
 #include <sstream>
 #include <utility>
@@ -43,9 +44,10 @@ std::string heredoc_end(const Instruction& instruction) {
     return {};
 }
 
-std::vector<Instruction> instructions_of(const Path& file) {
+std::vector<Instruction> instructions_of(const Build& build) {
+    const Path& file = build.dockerfile;
     std::vector<Instruction> instructions;
-    std::istringstream lines(read_text(file));
+    std::istringstream lines(build.inline_text ? *build.inline_text : read_text(file));
     std::string joined;
     std::string skips_until;
     std::uint32_t number = 0;
@@ -81,9 +83,9 @@ std::optional<std::vector<Text>> exec_form(const std::string& text) try {
     return {};
 }
 
-std::vector<Text> process_of(const Instruction& instruction) {
-    return exec_form(instruction.rest)
-        .value_or(std::vector{Text("sh"), Text("-c"), Text(instruction.rest)});
+std::vector<Text> process_of(const Instruction& instruction, std::vector<Text> shell) {
+    shell.emplace_back(instruction.rest);
+    return exec_form(instruction.rest).value_or(shell);
 }
 
 /// In a Dockerfile, `\$` and a `$` in single quotes start no variable. This doubles them.
@@ -109,7 +111,7 @@ public:
 
     Stage read() {
         const std::string target = in_capitals(build_.target);
-        for (const Instruction& instruction : instructions_of(build_.dockerfile)) {
+        for (const Instruction& instruction : instructions_of(build_)) {
             if (instruction.name == "FROM" && !target.empty() && name_ == target) break;
             apply(instruction);
         }
@@ -123,35 +125,64 @@ public:
 
 private:
     void apply(const Instruction& instruction) {
+        // RUN builds the service, which every draft leaves to the user.
+        static const std::set<std::string> harmless = {"HEALTHCHECK", "LABEL", "MAINTAINER",
+                                                       "RUN",         "USER",  "VOLUME"};
+        using Reader = void (StageReader::*)(const Instruction&);
+        static const std::map<std::string, Reader> readers = {
+            {"ADD", &StageReader::add_copies},
+            {"ARG", &StageReader::add_arguments},
+            {"CMD", &StageReader::set_command},
+            {"COPY", &StageReader::add_copies},
+            {"ENTRYPOINT", &StageReader::set_entrypoint},
+            {"ENV", &StageReader::add_environment},
+            {"EXPOSE", &StageReader::add_ports},
+            {"FROM", &StageReader::start_stage},
+            {"SHELL", &StageReader::set_shell},
+            {"WORKDIR", &StageReader::set_workdir}};
         const std::string& name = instruction.name;
-        if (name == "FROM") start_stage(operands_of(instruction));
-        if (name == "ARG") add_arguments(operands_of(instruction));
-        if (name == "ENV") add_environment(instruction);
-        if (name == "COPY" || name == "ADD") add_copies(instruction);
-        if (name == "WORKDIR")
-            stage_.workdir =
-                normal(stage_.workdir / fmt::to_string(fmt::join(operands_of(instruction), " ")));
-        if (name == "EXPOSE")
-            for (const std::string& port : operands_of(instruction)) stage_.exposed.push_back(port);
-        if (name == "CMD") {
-            stage_.command = process_of(instruction);
-            has_own_command_ = true;
-        }
-        if (name == "ENTRYPOINT") {
-            stage_.entrypoint = process_of(instruction);
-            if (!has_own_command_) stage_.command.clear();
-        }
+        if (harmless.contains(name)) return;
+        const auto reader = readers.find(name);
+        if (reader != readers.end()) (this->*reader->second)(instruction);
+        const bool is_command = name == "CMD" || name == "ENTRYPOINT";
+        if (reader == readers.end() || (!is_command && words_of(instruction).empty()))
+            stage_.unused.push_back(fmt::format("{} in line {}", scenarios::printable(name, 20),
+                                                instruction.place.line));
+    }
+
+    void set_workdir(const Instruction& instruction) {
+        stage_.workdir =
+            normal(stage_.workdir / fmt::to_string(fmt::join(operands_of(instruction), " ")));
+    }
+
+    void add_ports(const Instruction& instruction) {
+        for (const std::string& port : operands_of(instruction)) stage_.exposed.push_back(port);
+    }
+
+    void set_shell(const Instruction& instruction) {
+        stage_.shell = exec_form(instruction.rest).value_or(stage_.shell);
+    }
+
+    void set_command(const Instruction& instruction) {
+        stage_.command = process_of(instruction, stage_.shell);
+        has_own_command_ = true;
+    }
+
+    void set_entrypoint(const Instruction& instruction) {
+        stage_.entrypoint = process_of(instruction, stage_.shell);
+        if (!has_own_command_) stage_.command.clear();
     }
 
     /// Empty for a form that only Docker expands, such as `${VERSION%.*}`.
     std::vector<Text> words_of(const Instruction& instruction) const try {
         if (auto words = exec_form(instruction.rest)) return *words;
-        Values known = stage_.environment;
-        known.insert(arguments_.begin(), arguments_.end());
+        const bool is_from = instruction.name == "FROM";
+        Values known = is_from ? global_arguments_ : stage_.environment;
+        if (!is_from) known.insert(stage_.arguments.begin(), stage_.arguments.end());
         const Text text =
             Variables(known).interpolate(with_literal_dollars(instruction.rest), instruction.place);
         if (text.value().size() > most_file_bytes) return {};
-        return text.split().value_or(std::vector<Text>());
+        return text.split(Text::Escapes::shell).value_or(std::vector<Text>());
     } catch (const scenarios::BadInput&) {
         return {};
     }
@@ -163,8 +194,14 @@ private:
         return operands;
     }
 
-    void start_stage(const std::vector<std::string>& words) {
+    void start_stage(const Instruction& instruction) {
+        if (stages_ == 0) global_arguments_ = stage_.arguments;
+        if (stages_ > 0) earlier_[std::to_string(stages_ - 1)] = stage_;
         if (!name_.empty()) earlier_[name_] = stage_;
+        if (++stages_ > most_stages)
+            throw scenarios::BadInput(instruction.place,
+                                      "found more than the 100 stages that are allowed");
+        const std::vector<std::string> words = operands_of(instruction);
         const std::string image = words.empty() ? "" : words.front();
         const auto parent = earlier_.find(in_capitals(image));
         stage_ = parent == earlier_.end() ? Stage{image} : parent->second;
@@ -172,13 +209,16 @@ private:
         has_own_command_ = false;
     }
 
-    void add_arguments(const std::vector<std::string>& words) {
-        for (const std::string& word : words) {
+    /// A stage sees an argument from before the first FROM only if it names that again.
+    void add_arguments(const Instruction& instruction) {
+        for (const std::string& word : operands_of(instruction)) {
             const std::string name = word.substr(0, word.find('='));
             if (build_.arguments.contains(name))
-                arguments_[name] = build_.arguments.at(name);
+                stage_.arguments[name] = build_.arguments.at(name);
             else if (name != word)
-                arguments_[name] = word.substr(name.size() + 1);
+                stage_.arguments[name] = word.substr(name.size() + 1);
+            else if (global_arguments_.contains(name))
+                stage_.arguments[name] = global_arguments_.at(name);
         }
     }
 
@@ -207,33 +247,74 @@ private:
                std::ranges::any_of(stage_.from_arguments, is_used);
     }
 
+    /// Where a source of COPY is on this machine. What an earlier stage has built need not exist.
+    std::optional<Path> source_of(const std::string& source,
+                                  const std::optional<std::string>& from) const {
+        if (!from) return normal(build_.context / Path(source).relative_path());
+        const auto stage = earlier_.find(in_capitals(*from));
+        if (stage == earlier_.end()) return {};
+        return mounted_path(stage->second.mounts, Path("/") / source);
+    }
+
     void add_copies(const Instruction& instruction) {
+        constexpr std::string_view option = "--from=";
+        std::optional<std::string> from;
+        for (const Text& word : words_of(instruction))
+            if (word.value().starts_with(option)) from = word.value().substr(option.size());
         std::vector<std::string> sources = operands_of(instruction);
-        if (sources.size() < 2 || instruction.rest.find("--from=") != std::string::npos) return;
+        if (sources.size() < 2 || stage_.mounts.size() > most_mounts) return;
         const Path target = normal(stage_.workdir / sources.back());
         const bool is_into_folder =
             sources.back().ends_with('/') || target == stage_.workdir || target.extension() == ".d";
+        const auto add_file = [&](const Path& file) {
+            stage_.mounts.push_back({file, is_into_folder ? target / file.filename() : target});
+        };
         sources.pop_back();
         for (const std::string& source : sources) {
-            const Path pattern = normal(build_.context / Path(source).relative_path());
-            if (is_folder(pattern)) stage_.mounts.push_back({pattern, target});
-            for (const Path& file : entries_of(pattern.parent_path()))
+            const std::optional<Path> pattern = source_of(source, from);
+            if (!pattern) continue;
+            if (is_folder(*pattern))
+                stage_.mounts.push_back({*pattern, target});
+            else if (from && !is_file(*pattern))
+                add_file(*pattern);
+            for (const Path& file : entries_of(pattern->parent_path()))
                 if (is_file(file) &&
-                    ::fnmatch(pattern.filename().c_str(), file.filename().c_str(), 0) == 0)
-                    stage_.mounts.push_back(
-                        {file, is_into_folder ? target / file.filename() : target});
+                    ::fnmatch(pattern->filename().c_str(), file.filename().c_str(), 0) == 0)
+                    add_file(file);
         }
     }
+
+    static constexpr std::size_t most_stages = 100;
+    static constexpr std::size_t most_mounts = 10'000;
 
     const Build& build_;
     Stage stage_;
     std::string name_;
+    std::size_t stages_ = 0;
     bool has_own_command_ = false;
-    Values arguments_;
+    Values global_arguments_;
+    /// By their names, and by their numbers.
     std::map<std::string, Stage> earlier_;
 };
 
 }  // namespace
+
+std::optional<Path> mounted_path(const std::vector<Mount>& mounts, const Path& inside) {
+    std::optional<Path> existing;
+    const Mount* nearest = nullptr;
+    for (const Mount& mount : mounts) {
+        const Path below = normal(inside).lexically_relative(mount.inside);
+        if (below.empty() || *below.begin() == "..") continue;
+        if (const Path local = normal(mount.local / below); is_file(local) || is_folder(local))
+            existing = local;
+        // Under the root, any path of the image would count.
+        if (mount.inside != "/" &&
+            (nearest == nullptr || mount.inside.native().size() >= nearest->inside.native().size()))
+            nearest = &mount;
+    }
+    if (existing || nearest == nullptr) return existing;
+    return normal(nearest->local / normal(inside).lexically_relative(nearest->inside));
+}
 
 Stage read_dockerfile(const Build& build) { return StageReader(build).read(); }
 

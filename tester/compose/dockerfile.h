@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -16,11 +17,17 @@ struct Mount {
     Path inside;
 };
 
+/// Where a path of the container is on this machine. Later mounts hide earlier ones. If no mount
+/// has the file, this is where it would be, and nothing if that is in the image.
+std::optional<Path> mounted_path(const std::vector<Mount>& mounts, const Path& inside);
+
 struct Build {
     Path context;
     Path dockerfile;
     std::string target = {};  ///< Empty for the last stage.
     Values arguments = {};
+    /// If set, `dockerfile` is the compose file that has this text.
+    std::optional<std::string> inline_text = {};
 };
 
 /// What a stage of a Dockerfile says about its process, with what it inherits from earlier stages.
@@ -34,9 +41,14 @@ struct Stage {
     Path workdir = "/";
     std::vector<Mount> mounts = {};
     std::vector<std::string> exposed = {};
+    /// What runs the shell form of a command.
+    std::vector<Text> shell = {Text("sh"), Text("-c")};
+    Values arguments = {};
+    /// The lines that may matter and were not read, such as `STOPSIGNAL in line 7`.
+    std::vector<std::string> unused = {};
 };
 
-/// Skips the instructions that it does not need. Throws scenarios::BadInput.
+/// Throws scenarios::BadInput.
 Stage read_dockerfile(const Build& build);
 
 }  // namespace redeliver::tester::compose

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -21,6 +22,8 @@ struct Node {
     /// Such as `!reset`.
     std::string tag = {};
     std::vector<Node> children = {};
+    /// Its place in `Merged::scopes`.
+    std::size_t scope = 0;
 
     bool is_null() const { return kind == Kind::null; }
     bool is_map() const { return kind == Kind::map; }

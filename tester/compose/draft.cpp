@@ -33,6 +33,15 @@ bool is_client_job(const Container& container, const Project& project) {
     });
 }
 
+/// In double quotes, as --env-file reads them.
+std::string env_line(const std::string& name, const std::string& value) {
+    static const std::map<char, std::string> escapes = {
+        {'\n', "\\n"}, {'\r', "\\r"}, {'"', "\\\""}, {'\\', "\\\\"}, {'$', "\\$"}};
+    std::string line = name + "=\"";
+    for (const char c : value) line += escapes.contains(c) ? escapes.at(c) : std::string(1, c);
+    return line + "\"\n";
+}
+
 /// If not, the images that we do not know are probably the application's.
 bool builds_a_service(const Project& project) {
     return std::ranges::any_of(
@@ -47,7 +56,7 @@ public:
           checks_(project.checks),
           set_up_(database_set_up(project)) {}
 
-    Draft draft() {
+    Draft draft(const Path& env_file) {
         add_typed_lists();
         for (const Container& container : project_.containers) add(container);
         if (active_in("services") == 0)
@@ -63,15 +72,15 @@ public:
                 checks_.push_back(fmt::format(
                     "{} are one server in the test, so equal names in them mean the same data.",
                     fmt::join(names, ", ")));
-        add_env_file();
         add_typed_values();
         add_set_up();
+        const std::string variables = add_env_file(env_file);
         if (entries("flows").empty() && entries("request").empty())
             entries("flows") = {{R"(["sh flow.sh"])",
                                  {"Name the scripts that use the application over HTTP. They reach "
                                   "the published ports on localhost."},
                                  true}};
-        return {heading() + object_text(members_), lacking_};
+        return {heading() + object_text(members_), lacking_, variables};
     }
 
 private:
@@ -114,7 +123,7 @@ private:
             checks_.push_back(fmt::format("{}: {}", container.name, check));
         if (server == "postgres" || server == "mysql" || server == "mongodb")
             entries(server) = {{json_string("empty")}};
-        if (server == "mongodb" && project_.variable(container, "MONGO_INITDB_ROOT_USERNAME"))
+        if (server == "mongodb" && container.variable("MONGO_INITDB_ROOT_USERNAME"))
             entries(server).front().checks = {
                 "MongoDB checks passwords. Write out the login in the mongodb:// URL, or set "
                 "REDELIVER_SCRAM_PASSWORD if there is no URL."};
@@ -216,12 +225,24 @@ private:
         }
     }
 
-    void add_env_file() {
-        if (!project_.env_file) return;
-        Entry entry = {json_string(project_.env_file->path)};
-        if (project_.env_file->needs_compose)
-            entry.checks = {"In this file, redeliver expands ${NAME}, but neither $NAME nor $$."};
-        entries("env_file") = {entry};
+    /// Returns the text of the file. Its names are not those of any service, which therefore gets
+    /// only what its own command passes on.
+    std::string add_env_file(const Path& file) {
+        const std::string commands = object_text(members_);
+        std::string text;
+        for (const auto& [name, value] : project_.copies)
+            if (commands.find("${" + name + "}") != std::string::npos)
+                text += env_line(name, value);
+        if (text.empty()) return text;
+        std::vector<Entry>& named = entries("env_file");
+        if (named.empty())
+            named = {{json_string(file),
+                      {"This has copies of the values in your env files. If those change, edit it "
+                       "or draft again."}}};
+        else
+            named.front().checks = {
+                fmt::format("Add the lines of {} to this file.", file.string())};
+        return text;
     }
 
     void add_set_up() {
@@ -302,8 +323,8 @@ private:
 
 }  // namespace
 
-Draft draft_of(const Project& project, const scenarios::json::Value& typed) {
-    return Drafter(project, typed).draft();
+Draft draft_of(const Project& project, const scenarios::json::Value& typed, const Path& env_file) {
+    return Drafter(project, typed).draft(env_file);
 }
 
 }  // namespace redeliver::tester::compose

@@ -13,10 +13,13 @@ struct Draft {
     std::string text;
     /// What the application may need and the test cannot offer, such as `NATS (bus)`.
     std::vector<std::string> lacking = {};
+    /// The text of the `env_file` that it names, if it needs one.
+    std::string variables = {};
 };
 
 /// `typed` is a worker file with the version and the options of the command line. Its lists and its
-/// `set_up` add to the draft's, and its other values replace them.
-Draft draft_of(const Project& project, const scenarios::json::Value& typed);
+/// `set_up` add to the draft's, and its other values replace them. `env_file` is where the caller
+/// will write `Draft::variables`.
+Draft draft_of(const Project& project, const scenarios::json::Value& typed, const Path& env_file);
 
 }  // namespace redeliver::tester::compose

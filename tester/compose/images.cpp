@@ -51,7 +51,8 @@ const std::vector<Image>& image_table() {
         {tool, "", "grafana/* prom/* jaegertracing/* zipkin* opentelemetry-collector* kibana"},
         {tool, "", "certbot pact-broker swagger-ui"},
         {runtime, "",
-         "python node ruby golang php rust bun deno openjdk eclipse-temurin maven gradle"},
+         "python node ruby golang php rust bun deno openjdk eclipse-temurin maven gradle "
+         "alpine bash busybox debian ubuntu"},
     };
     return table;
 }

@@ -7,21 +7,19 @@
 #include <fmt/ranges.h>
 
 #include "tester/compose/container.h"
-#include "tester/compose/merge.h"
+#include "tester/compose/keys.h"
 
 namespace redeliver::tester::compose {
 namespace {
 
-bool is_active(const Node& service, Variables& variables) {
+bool is_active(const Node& service, Merged& merged) {
     const std::vector<Node>& profiles = service["profiles"].items();
     if (profiles.empty()) return true;
-    const std::string* const chosen = variables.find("COMPOSE_PROFILES");
+    const std::string* const chosen = merged.scopes.front().variables.find("COMPOSE_PROFILES");
     if (chosen == nullptr) return false;
     for (const std::string& name : fields_of(*chosen, ", "))
         for (const Node& profile : profiles)
-            if (name == "*" ||
-                name == variables.interpolate(profile.scalar(), profile.place).value())
-                return true;
+            if (name == "*" || name == merged.value_of(profile)) return true;
     return false;
 }
 
@@ -38,18 +36,20 @@ void sort_by_dependencies(std::vector<Container>& containers) {
     }
 }
 
-/// Every service gets the variables of this file. So if there are several files, each service's
-/// shell reads its own, unless a shell cannot.
-std::optional<EnvFile> shared_env_file(const Project& project, const Variables& variables) {
-    if (const EnvFile* const file = variables.used_dot_env()) return *file;
-    std::map<Path, EnvFile> files;
-    for (const Container& container : project.containers)
-        for (const EnvFile& file : container.env_files) {
-            if (!file.suits_shell && !container.has_role(Image::Role::server)) return file;
-            files[file.path] = file;
-        }
-    if (files.size() == 1) return files.begin()->second;
-    return {};
+/// Only `service_completed_successfully` says so for certain.
+bool seems_to_run_once(const Container& container, const std::vector<Container>& all) {
+    const auto is_published = [](const Port& port) { return port.published != 0; };
+    if (!container.is_service() || std::ranges::any_of(container.ports, is_published)) return false;
+    static const std::set<std::string> words = {"bootstrap", "init",       "migrate",
+                                                "migration", "migrations", "migrator",
+                                                "prestart",  "seed",       "setup"};
+    if (std::ranges::any_of(fields_of(container.name, "-_."),
+                            [](const std::string& word) { return words.contains(word); }))
+        return true;
+    return container.never_restarts && container.ports.empty() &&
+           std::ranges::any_of(all, [&](const Container& other) {
+               return std::ranges::count(other.depends_on, container.name) > 0;
+           });
 }
 
 }  // namespace
@@ -59,18 +59,10 @@ bool Project::has_server(std::string_view server) const {
                                [&](const Container& each) { return each.is_server(server); });
 }
 
-std::optional<Text> Project::variable(const Container& container, const std::string& name) const {
-    if (container.environment.contains(name)) return container.environment.at(name);
-    std::optional<Text> found;
-    if (container.stage.environment.contains(name))
-        found = Text(container.stage.environment.at(name));
-    for (const EnvFile& file : container.env_files) {
-        if (!file.values.contains(name)) continue;
-        const bool can_refer = env_file && env_file->path == file.path && !must_be_copied(name);
-        found = can_refer ? Text::reference("${" + name + "}", file.values.at(name))
-                          : Text(file.values.at(name));
-    }
-    return found;
+std::optional<Text> Container::variable(const std::string& key) const {
+    if (environment.contains(key)) return environment.at(key);
+    if (stage.environment.contains(key)) return Text(stage.environment.at(key));
+    return {};
 }
 
 std::optional<std::uint16_t> small_number(std::string_view text) {
@@ -81,30 +73,36 @@ std::optional<std::uint16_t> small_number(std::string_view text) {
 }
 
 Project read_project(const std::vector<std::string>& files, const Values& shell) {
-    const Node root = read_merged(files);
-    Project project = {.folder = normal(Path(files.front()).parent_path())};
-    Variables variables(shell);
-    if (const Path file = normal(project.folder / ".env"); is_file(file))
-        variables.read_dot_env(file);
+    Merged merged = read_merged(files, shell);
+    const Node& root = merged.root;
+    const Variables& variables = merged.scopes.front().variables;
+    Project project = {.folder = merged.scopes.front().folder, .checks = merged.checks};
+
     std::set<std::string> awaited;
     for (const Node& service : root["services"].members()) {
-        if (!is_active(service, variables)) {
+        if (!is_active(service, merged)) {
             project.inactive.push_back(service.key);
             continue;
         }
-        project.containers.push_back(
-            read_container(service, root["services"], project.folder, variables));
+        project.containers.push_back(read_container(service, merged));
         for (const Node& other : service["depends_on"].members())
             if (other["condition"].scalar() == "service_completed_successfully")
                 awaited.insert(other.key);
     }
-    for (Container& container : project.containers)
-        container.runs_once = awaited.contains(container.name);
+    for (Container& container : project.containers) {
+        const bool is_guess =
+            !awaited.contains(container.name) && seems_to_run_once(container, project.containers);
+        container.runs_once = is_guess || awaited.contains(container.name);
+        if (is_guess)
+            container.checks.emplace_back(
+                "It seems to run once. If it keeps running, make it a service.");
+    }
     sort_by_dependencies(project.containers);
-    project.env_file = shared_env_file(project, variables);
-    if (!root["include"].is_null())
-        project.checks.emplace_back(
-            "The files under 'include' were not read. Name each file with --compose.");
+    project.copies = variables.copies();
+
+    if (const std::vector<std::string> keys = unused_top_keys(root); !keys.empty())
+        project.checks.push_back(
+            fmt::format("These keys are not used: {}.", fmt::join(keys, ", ")));
     if (!variables.unset().empty())
         project.checks.push_back(fmt::format("These variables are not set, and count as empty: {}.",
                                              fmt::join(variables.unset(), ", ")));

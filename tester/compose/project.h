@@ -29,17 +29,22 @@ struct Container {
     std::optional<Build> build = {};
     /// The Dockerfile's stage, with the compose file's command, folder and volumes applied.
     Stage stage = {};
-    std::map<std::string, Text> environment = {};
-    std::vector<EnvFile> env_files = {};
+    /// The volumes that are files or folders of this machine. They are among the stage's mounts.
+    std::vector<Mount> binds = {};
+    /// From its env files and its `environment`. One without a value is unset.
+    std::map<std::string, std::optional<Text>> environment = {};
     std::vector<Port> ports = {};
     std::vector<std::string> depends_on = {};
     std::uint16_t replicas = 1;
     bool restarts = false;
-    /// Whether another service waits for it to complete, as for a migration.
+    bool never_restarts = false;
+    /// Whether it ends before the others begin their work, as a migration does.
     bool runs_once = false;
     /// Sentences about what could not be read.
     std::vector<std::string> checks = {};
 
+    /// From whichever source wins.
+    std::optional<Text> variable(const std::string& key) const;
     bool has_role(Image::Role role) const { return known != nullptr && known->role == role; }
     bool is_service() const { return known == nullptr || has_role(Image::Role::runtime); }
     bool is_server(std::string_view server) const {
@@ -53,13 +58,11 @@ struct Project {
     std::vector<Container> containers = {};
     /// The services whose profiles are not active.
     std::vector<std::string> inactive = {};
-    /// The one file that the worker file can name as its `env_file`.
-    std::optional<EnvFile> env_file = {};
+    /// See `Variables::copies`.
+    Values copies = {};
     std::vector<std::string> checks = {};
 
     bool has_server(std::string_view server) const;
-    /// A variable of a container, from whichever source wins.
-    std::optional<Text> variable(const Container& container, const std::string& name) const;
 };
 
 /// Nothing unless all of the text is a number up to 65535.

@@ -34,7 +34,8 @@ std::string single_quoted(std::string_view text) {
 }
 
 struct WordSplitter {
-    std::vector<Text> words;
+    bool is_compose;
+    std::vector<Text> words = {};
     bool is_in_word = false;
     char quote = 0;
 
@@ -45,7 +46,7 @@ struct WordSplitter {
 
     bool starts_escape(std::string_view text) const {
         if (text.size() < 2 || text[0] != '\\') return false;
-        return quote == 0 || (quote == '"' && is_among(text[1], "\"\\$`\n"));
+        return quote == 0 || (quote == '"' && (is_compose || is_among(text[1], "\"\\$`\n")));
     }
 
     void read(std::string_view text) {
@@ -53,7 +54,10 @@ struct WordSplitter {
             const char c = text.front();
             if (starts_escape(text)) {
                 text.remove_prefix(1);
-                if (text.front() != '\n') word().append(text.substr(0, 1));
+                if (is_compose && is_among(text.front(), "nt"))
+                    word().append(text.front() == 'n' ? "\n" : "\t");
+                else if (text.front() != '\n')
+                    word().append(text.substr(0, 1));
             } else if (quote == 0 && is_among(c, " \t\n")) {
                 is_in_word = false;
             } else if (quote == 0 && is_among(c, "'\"")) {
@@ -99,6 +103,12 @@ bool Text::is_literal() const {
                                [](const Piece& piece) { return piece.expression.empty(); });
 }
 
+bool Text::has_any_of(std::string_view letters) const {
+    return std::ranges::any_of(pieces_, [&](const Piece& piece) {
+        return piece.expression.empty() && piece.value.find_first_of(letters) != std::string::npos;
+    });
+}
+
 std::string Text::value() const {
     std::string text;
     for (const Piece& piece : pieces_) text += piece.value;
@@ -131,8 +141,19 @@ std::string Text::escaped() const {
     return text;
 }
 
-std::optional<std::vector<Text>> Text::split() const {
-    WordSplitter splitter;
+Text Text::with_literals(const std::function<Text(std::string_view, bool)>& change) const {
+    Text result;
+    result.is_word_list_ = is_word_list_;
+    for (const Piece& piece : pieces_)
+        if (piece.expression.empty())
+            result.append(change(piece.value, &piece == &pieces_.front()));
+        else
+            result.pieces_.push_back(piece);
+    return result;
+}
+
+std::optional<std::vector<Text>> Text::split(Escapes escapes) const {
+    WordSplitter splitter = {escapes == Escapes::compose};
     for (const Piece& piece : pieces_) {
         if (piece.expression.empty()) {
             splitter.read(piece.value);

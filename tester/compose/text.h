@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,6 +22,8 @@ public:
     Text& append(const Text& other);
 
     bool is_literal() const;
+    /// Whether one of the letters is in a literal part.
+    bool has_any_of(std::string_view letters) const;
     /// With today's values of the variables.
     std::string value() const;
     /// With the references in place of their values, for messages.
@@ -28,9 +32,13 @@ public:
     std::string word() const;
     /// The same, to stand inside double quotes.
     std::string escaped() const;
-    /// Splits a command at blanks, with a shell's quotes and backslashes. Nothing if a quote is
-    /// open.
-    std::optional<std::vector<Text>> split() const;
+    /// Replaces each literal part. `is_start` is false behind a reference.
+    Text with_literals(const std::function<Text(std::string_view, bool is_start)>& change) const;
+
+    /// Unlike a shell, Compose removes every backslash in double quotes, and knows `\n` and `\t`.
+    enum class Escapes : std::uint8_t { shell, compose };
+    /// Splits a command at blanks outside quotes. Nothing if a quote is open.
+    std::optional<std::vector<Text>> split(Escapes escapes) const;
 
 private:
     struct Piece {

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "scenarios/json/printable.h"
-#include "tester/topology/env_file.h"
 
 namespace redeliver::tester::compose {
 namespace {
@@ -30,47 +29,8 @@ bool take(std::string_view& text, std::string_view start) {
     return true;
 }
 
-/// `A=b`, `A='b c'` and `A="b ${C}"` do, but not `A=b c` or `A=$(b)`.
-bool line_suits_shell(std::string_view line) {
-    const auto is_comment = [](std::string_view text) {
-        const std::size_t first = text.find_first_not_of(" \t");
-        return first == std::string_view::npos || text[first] == '#';
-    };
-    if (is_comment(line)) return true;
-    take(line, "export ");
-    if (take_name(line).empty() || !take(line, "=")) return false;
-    if (take(line, "'")) return !line.empty() && line.find('\'') == line.size() - 1;
-    for (std::string_view rest = line; rest.find('$') != std::string_view::npos;) {
-        rest.remove_prefix(rest.find('$') + 1);
-        take(rest, "{");
-        if (take_name(rest).empty()) return false;
-    }
-    if (take(line, "\""))
-        return line.ends_with('"') && line.find_first_of("\"\\`") == line.size() - 1;
-    return is_comment(line.substr(std::min(line.find_first_of(" \t\"'\\`;&|<>()~"), line.size())));
-}
-
-bool has_bare_reference(std::string_view value) {
-    for (std::size_t at = 0; at + 1 < value.size(); ++at)
-        if (value[at] == '$' && value[at + 1] != '{') return true;
-    return false;
-}
-
-/// Replaces the escapes of a value in double quotes, and leaves `\$` as `$$`.
-std::string without_escapes(std::string_view value) {
-    static const std::map<std::string_view, std::string_view> escapes = {
-        {"\\n", "\n"}, {"\\r", "\r"}, {"\\t", "\t"}, {"\\\"", "\""}, {"\\\\", "\\"}, {"\\$", "$$"}};
-    std::string plain;
-    while (!value.empty()) {
-        const auto escape = escapes.find(value.substr(0, 2));
-        plain += escape == escapes.end() ? value.substr(0, 1) : escape->second;
-        value.remove_prefix(escape == escapes.end() ? 1 : 2);
-    }
-    return plain;
-}
-
-}  // namespace
-
+/// A host, port, user or database name that a test sets for each service, so that a reference would
+/// get redeliver's value. A draft copies those, but never a URL.
 bool must_be_copied(std::string_view name) {
     static const std::set<std::string_view> names = {"PORT",
                                                      "PGHOST",
@@ -103,33 +63,55 @@ bool is_set_by_test(std::string_view name) {
            name == "MONGODB_URI";
 }
 
-EnvFile Variables::read_env_file(const Path& file) const {
-    const std::string text = read_text(file);
-    EnvFile result = {.path = file};
-    // The sizes differ if the file has a byte order mark or CRLF.
-    result.suits_shell = text.size() == std::filesystem::file_size(file) &&
-                         std::ranges::all_of(fields_of(text, "\n"), line_suits_shell);
-    Variables known = *this;
-    for (const auto& [name, value, quote] : parse_env_file(text)) try {
-            result.needs_compose |= quote != '\'' && has_bare_reference(value);
-            result.values[name] =
-                quote == '\''
-                    ? value
-                    : known.interpolate(quote == '"' ? without_escapes(value) : value, {file})
-                          .value();
-            known.dot_env_.values[name] = result.values[name];
-        } catch (const scenarios::BadInput& error) {
-            const auto above = std::ranges::count(text.substr(0, text.find(value)), '\n');
-            throw scenarios::BadInput({file, static_cast<std::uint32_t>(above + 1)},
-                                      error.message());
-        }
-    return result;
+}  // namespace
+
+void Variables::read_dot_env(const std::vector<Path>& files) {
+    Values values;
+    for (const Path& file : files) read_env_file(file, EnvFormat::compose, {}, values);
+    dot_env_.merge(values);
 }
 
-const std::string* Variables::find(const std::string& name) {
-    is_dot_env_used_ |= dot_env_.values.contains(name);
+void Variables::read_env_file(const Path& file, EnvFormat format, const Values& own,
+                              Values& values) const {
+    Values outer = shell_;
+    outer.insert(dot_env_.begin(), dot_env_.end());
+    outer.insert(own.begin(), own.end());
+    Variables known(outer);
+    known.shell_.insert(values.begin(), values.end());
+    known.shared_->expanded_bytes = shared_->expanded_bytes;
+    for (const EnvLine& line : read_env_lines(file, format)) {
+        if (!line.value && !outer.contains(line.name)) continue;
+        values[line.name] = line.value ? known.interpolate(*line.value, {file, line.number}).value()
+                                       : outer.at(line.name);
+        if (!outer.contains(line.name)) known.shell_[line.name] = values[line.name];
+    }
+    shared_->expanded_bytes = known.shared_->expanded_bytes;
+    shared_->unset.merge(known.shared_->unset);
+}
+
+const std::string* Variables::find(const std::string& name) const {
     if (shell_.contains(name)) return &shell_.at(name);
-    return dot_env_.values.contains(name) ? &dot_env_.values.at(name) : nullptr;
+    return dot_env_.contains(name) ? &dot_env_.at(name) : nullptr;
+}
+
+std::optional<Text> Variables::inherited(const std::string& name) {
+    const std::string* const value = find(name);
+    if (value == nullptr) return {};
+    std::string_view rest = name;
+    // A shell cannot refer to a name such as `shop.currency`.
+    return take_name(rest) == name ? plain_reference(name, {{}}) : copy_of(name, *value);
+}
+
+Text Variables::copy_of(const std::string& name, const std::string& value) {
+    if (value.empty() || must_be_copied(name)) return Text(value);
+    std::string plain = name;
+    std::ranges::replace_if(
+        plain, [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
+    // The name keeps its end, by which the evidence knows a password.
+    std::string copy = "ENV_" + plain;
+    for (int number = 2; shared_->copies.emplace(copy, value).first->second != value; ++number)
+        copy = fmt::format("ENV{}_{}", number, plain);
+    return Text::reference("${" + copy + "}", value);
 }
 
 Text Variables::interpolate(std::string_view text, const scenarios::Place& place) {
@@ -190,7 +172,7 @@ Text Variables::take_braced(std::string_view& rest, const Level& level) {
                         operand.shown().empty() ? "" : ": ",
                         scenarios::printable(operand.shown(), 200)));
     // Shells agree about these characters in a default only if it has its own quotes.
-    const bool needs_quotes = operand.escaped().find_first_of("'{}") != std::string::npos;
+    const bool needs_quotes = operand.has_any_of("'{}");
     const std::string suffix = fmt::format("{0}{1}{2}{3}{2}", has_colon ? ":" : "", sign,
                                            needs_quotes ? "\"" : "", operand.escaped());
     if (uses_operand) return refer(name, suffix, operand, level);
@@ -199,20 +181,24 @@ Text Variables::take_braced(std::string_view& rest, const Level& level) {
 
 Text Variables::plain_reference(const std::string& name, const Level& level) {
     const std::string* const value = find(name);
-    if (value == nullptr && level.applies) unset_.insert(name);
+    if (value == nullptr && level.applies) shared_->unset.insert(name);
     return refer(name, "", value == nullptr ? Text() : Text(*value), level);
 }
 
 Text Variables::refer(const std::string& name, const std::string& suffix, const Text& result,
                       const Level& level) {
-    expanded_bytes_ += result.value().size();
-    if (expanded_bytes_ > most_expanded_bytes)
+    shared_->expanded_bytes += result.value().size();
+    if (shared_->expanded_bytes > most_expanded_bytes)
         throw scenarios::BadInput(
             level.place, "found variables that expand to more than the 16 MiB that are allowed");
+    if (!shell_.contains(name) && dot_env_.contains(name))
+        return result.is_literal() && result.value() == dot_env_.at(name)
+                   ? copy_of(name, dot_env_.at(name))
+                   : result;
     if (is_set_by_test(name)) {
         // As a reference, `${PORT:-3000}` would become 5000.
         if (must_be_copied(name) || find(name) == nullptr) return result;
-        replaced_.insert(name);
+        shared_->replaced.insert(name);
     }
     return Text::reference(fmt::format("${{{}{}}}", name, suffix), result.value());
 }

@@ -1,52 +1,50 @@
 #pragma once
 
 #include <map>
+#include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "scenarios/json/bad_input.h"
-#include "tester/compose/files.h"
+#include "tester/compose/env_lines.h"
 #include "tester/compose/text.h"
 
 namespace redeliver::tester::compose {
 
 using Values = std::map<std::string, std::string>;
 
-/// Whether a test sets this variable for each service, so that a reference gets redeliver's value.
-bool is_set_by_test(std::string_view name);
-/// Whether it is also a host, port, user or database name. A draft copies those, but never a URL.
-bool must_be_copied(std::string_view name);
-
-struct EnvFile {
-    Path path;
-    Values values = {};
-    /// Whether a shell would read the same values from it as Compose, and would run nothing.
-    bool suits_shell = false;
-    /// Whether it has a form such as `$NAME`, which Compose expands and --env-file does not.
-    bool needs_compose = false;
-};
-
 /// Compose's interpolation: `$A`, `${A}`, `$$`, and `${A:-b}`, `${A:?b}` and `${A:+b}`, each also
 /// without the colon. Everything here throws scenarios::BadInput, which never shows a value.
+///
+/// A value from the shell stays a reference to the shell's variable. A value from a file may be
+/// secret too, so it becomes a reference to one of the `copies`. Copies of this object share those.
 class Variables {
 public:
     explicit Variables(Values shell) : shell_(std::move(shell)) {}
 
-    /// Adds the variables that the shell lacks.
-    void read_dot_env(const Path& file) { dot_env_ = read_env_file(file); }
-    EnvFile read_env_file(const Path& file) const;
+    /// Adds the variables that are not set yet.
+    void read_dot_env(const std::vector<Path>& files);
+    /// Adds the file's variables to `values`. Its references look at this object first, then at
+    /// `own`, and then at `values`.
+    void read_env_file(const Path& file, EnvFormat format, const Values& own, Values& values) const;
 
     Text interpolate(std::string_view text, const scenarios::Place& place);
     /// Null if the variable is not set.
-    const std::string* find(const std::string& name);
+    const std::string* find(const std::string& name) const;
+    /// Its value for a name in `environment` that has none.
+    std::optional<Text> inherited(const std::string& name);
+    /// What a draft writes for a value from a file.
+    Text copy_of(const std::string& name, const std::string& value);
 
-    /// The `.env` file, if a lookup has named one of its variables.
-    const EnvFile* used_dot_env() const { return is_dot_env_used_ ? &dot_env_ : nullptr; }
+    /// By names such as `ENV_SECRET_KEY`.
+    const Values& copies() const { return shared_->copies; }
     /// The variables that were used without a value or a default.
-    const std::set<std::string>& unset() const { return unset_; }
-    /// The variables with a value of the user's, which the test will replace.
-    const std::set<std::string>& replaced() const { return replaced_; }
+    const std::set<std::string>& unset() const { return shared_->unset; }
+    /// The variables of the shell that the test will replace.
+    const std::set<std::string>& replaced() const { return shared_->replaced; }
 
 private:
     struct Level {
@@ -56,6 +54,13 @@ private:
         bool applies = true;
     };
 
+    struct Shared {
+        Values copies;
+        std::size_t expanded_bytes = 0;
+        std::set<std::string> unset;
+        std::set<std::string> replaced;
+    };
+
     Text take_text(std::string_view& rest, const Level& level);
     Text take_braced(std::string_view& rest, const Level& level);
     Text plain_reference(const std::string& name, const Level& level);
@@ -63,11 +68,8 @@ private:
                const Level& level);
 
     Values shell_;
-    EnvFile dot_env_;
-    bool is_dot_env_used_ = false;
-    std::size_t expanded_bytes_ = 0;
-    std::set<std::string> unset_;
-    std::set<std::string> replaced_;
+    Values dot_env_;
+    std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
 };
 
 }  // namespace redeliver::tester::compose

@@ -34,6 +34,18 @@ TEST_F(InitFromCompose, AddsTypedOptionsAndOverwritesNothing) {
         EXPECT_THAT(written(), HasSubstr(part));
 }
 
+TEST_F(InitFromCompose, KeepsTheValuesOfEnvFilesInAPrivateFile) {
+    folder.write("compose.yaml", "services: {api: {build: ., command: serve, env_file: .env}}");
+    folder.write(".env", "KEY='se\"$cret'\n");
+    EXPECT_EQ(call({"init", "worker"}).exit_code, 0);
+    EXPECT_THAT(written(), Not(HasSubstr("cret")));
+    EXPECT_EQ(written(".env.redeliver/worker.env"), "ENV_KEY=\"se\\\"\\$cret\"\n");
+    EXPECT_EQ(written(".env.redeliver/.gitignore"), "*\n");
+    using std::filesystem::perms;
+    EXPECT_EQ(status(folder.path() / ".env.redeliver/worker.env").permissions(),
+              perms::owner_read | perms::owner_write);
+}
+
 TEST_F(InitFromCompose, YieldsToACommandOrAProcfileUnlessNamed) {
     call({"init", "worker", "a.json", "--", "true"});
     folder.write("Procfile", "web: true\n");

@@ -27,6 +27,7 @@ endfunction()
 
 instrument(amqp model/rabbitmq/wire/*.cpp)
 instrument(binlog tester/stores/binlog*.cpp)
+instrument(compose tester/compose/*.cpp)
 instrument(csv scenarios/tables/*.cpp)
 instrument(evidence tester/evidence/evidence_reader.cpp)
 instrument(format scenarios/format/*.cpp)
@@ -48,7 +49,7 @@ instrument(workers tester/topology/case.cpp tester/topology/option_values.cpp te
 file(GLOB_RECURSE release_libraries CONFIGURE_DEPENDS ${root}build/release/libredeliver_*.a)
 list(JOIN release_libraries , release_libraries)
 
-add_executable(fuzz conversation.cpp file_targets.cpp main.cpp wire_targets.cpp)
+add_executable(fuzz compose_target.cpp conversation.cpp file_targets.cpp main.cpp wire_targets.cpp)
 target_compile_options(fuzz PRIVATE -O1 -Wall -Wextra -Wshadow -Wconversion)
 set_target_properties(fuzz PROPERTIES UNITY_BUILD ON)
 target_sources(fuzz PRIVATE binlog_target.cpp ${instrumented})

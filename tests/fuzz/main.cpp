@@ -89,6 +89,7 @@ void write_edge_number(std::span<std::uint8_t> bytes, std::minstd_rand& random) 
 extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
     std::vector<Target> targets = wire_targets();
     targets.push_back(binlog_target());
+    targets.push_back(compose_target());
     std::ranges::copy(file_targets(), std::back_inserter(targets));
     const std::string_view option = *argc > 1 ? (*argv)[1] : "";
     std::string names;

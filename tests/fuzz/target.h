@@ -18,6 +18,7 @@ struct Target {
 };
 
 Target binlog_target();
+Target compose_target();
 std::vector<Target> file_targets();
 std::vector<Target> wire_targets();
 

@@ -61,3 +61,8 @@ add_executable(store_writes EXCLUDE_FROM_ALL store_writes_test.cpp)
 resolve_layers(store_libraries tester)
 target_link_libraries(store_writes PRIVATE ${store_libraries} redeliver_parts GTest::gmock_main)
 target_compile_options(store_writes PRIVATE -O0)
+
+# `./dev judge workers/compose` compares its output with that of Compose.
+add_executable(resolved_project EXCLUDE_FROM_ALL ../compose/resolved_project.cpp)
+target_link_libraries(resolved_project PRIVATE ${store_libraries} redeliver_parts nlohmann_json::nlohmann_json)
+target_compile_options(resolved_project PRIVATE -O0)

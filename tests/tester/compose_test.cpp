@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <cstdlib>
+#include <regex>
 
 #include <fmt/format.h>
 
@@ -29,9 +30,11 @@ protected:
     /// Every draft must load.
     tester::Setup draft(const std::string& yaml, const Values& shell = {}) {
         write("compose.yaml", yaml);
-        text = draft_of(read_project(default_files(folder.path()), shell),
-                        scenarios::json::parse(R"({"worker_file": 11})", ""))
-                   .text;
+        const Draft drafted =
+            draft_of(read_project(default_files(folder.path()), shell),
+                     scenarios::json::parse(R"({"worker_file": 11})", ""), folder / "copies.env");
+        text = drafted.text;
+        write("copies.env", drafted.variables);
         Options options = read_worker_file(text, "worker.json");
         check_for_file(options, read_text);
         return options.setup;
@@ -53,6 +56,9 @@ protected:
         EXPECT_EQ(std::system(command.c_str()), 0) << service;
         return read_text(folder / "printed");
     }
+
+    /// The comments of the draft, without their line breaks.
+    std::string comments() const { return std::regex_replace(text, std::regex("\n *// +"), " "); }
 
     PrivateFolder folder;
     std::string text;
@@ -164,16 +170,119 @@ TEST_F(Compose, RefersToSecretsWithoutCopyingThem) {
 )",
                              {{"TOKEN", "hidden3"}});
     EXPECT_THAT(text, Not(HasSubstr("hidden")));
-    EXPECT_EQ(setup.env_file, folder / ".env");
-    EXPECT_EQ(output_of(setup.services.at(0), "KEY=k TOKEN=t"), "x:k\nhidden 2\nt\n");
+    EXPECT_EQ(setup.env_file, folder / "copies.env");
+    EXPECT_EQ(read_text(folder / "copies.env"), "ENV_KEY=\"hidden1\"\nENV_OWN=\"hidden 2\"\n");
+    EXPECT_EQ(output_of(setup.services.at(0), "ENV_KEY=k ENV_OWN=o TOKEN=t"), "x:k\no\nt\n");
 }
 
-TEST_F(Compose, LetsAShellReadOnlyPlainEnvFiles) {
-    for (const char* const line :
-         {"A=b c", "A=$(b)", "A=\"`b`\"", "A=b&c", "A=b\r\n", "b", "A='"}) {
-        write("a.env", line);
-        EXPECT_FALSE(Variables(Values()).read_env_file(folder / "a.env").suits_shell) << line;
+TEST_F(Compose, ReadsEnvFilesAsComposeDoes) {
+    const Values expected = {{"A=b c # d", "b c"},        {R"(A='a${b}c\'')", "a${b}c'"},
+                             {"export A : $(b)", "$(b)"}, {R"(A="$B\n\$B")", "shell\n$B"},
+                             {"C=c\r\nA=$C\r\n", "c"},    {"B=file\nA=$B", "shell"}};
+    for (const auto& [lines, value] : expected) {
+        write("a.env", lines);
+        Values values;
+        Variables(Values{{"B", "shell"}})
+            .read_env_file(folder / "a.env", EnvFormat::compose, {}, values);
+        EXPECT_EQ(values["A"], value) << lines;
     }
+}
+
+TEST_F(Compose, GivesEachServiceOnlyItsOwnVariables) {
+    write(".env", "UNUSED=1\n");
+    write("a.env", "ROLE=web\nHOME=/data\n");
+    write("b.env", "ROLE=beat\n");
+    const auto setup = draft(R"(services:
+  a: {build: ., env_file: a.env, command: 'sh -c "echo $$ROLE $$HOME $$UNUSED"'}
+  b: {extends: a, env_file: !override b.env}
+)",
+                             {{"HOME", "/home/ann"}});
+    const std::string variables =
+        std::regex_replace(read_text(folder / "copies.env"), std::regex("\n"), " ") + "HOME=/h";
+    EXPECT_EQ(output_of(setup.services.at(0), variables), "web /data\n");
+    EXPECT_EQ(output_of(setup.services.at(1), variables), "beat /h\n");
+}
+
+TEST_F(Compose, FollowsIncludeAndExtendsWithTheirOwnFolders) {
+    write("servers/compose.yaml", "services: {db: {image: '${KIND}'}}");
+    write("servers/.env", "KIND=postgres");
+    write("api/base.yaml", "services: {base: {build: ., command: serve}}");
+    const auto setup = draft(R"(include: [servers/compose.yaml]
+services: {web: {extends: {file: api/base.yaml, service: base}}}
+)");
+    EXPECT_EQ(setup.postgres, "empty");
+    EXPECT_THAT(setup.services, ElementsAre(testing::ContainsRegex("/api && .* serve$")));
+    EXPECT_THAT(error_of("include: [compose.yaml]"), HasSubstr("16 levels of 'include'"));
+}
+
+TEST_F(Compose, NamesEachKeyAndInstructionThatItDoesNotUse) {
+    write("Dockerfile", "FROM python\nLABEL a=b\nSTOPSIGNAL SIGINT\nCMD [\"serve\"]\n");
+    draft(R"(models: {}
+services:
+  a: {build: ., stop_signal: INT, extra_hosts: [a=1.2.3.4], labels: [x], x-own: 1, deploy: {mode: global}}
+)");
+    for (const char* const part : {"not used: models.", "not used: STOPSIGNAL in line 3.",
+                                   "not used: stop_signal, extra_hosts, deploy.mode."})
+        EXPECT_THAT(comments(), HasSubstr(part));
+}
+
+TEST_F(Compose, KeepsArgumentsInTheirStageAndUsesItsShell) {
+    write("Dockerfile", R"(ARG GLOBAL=g
+FROM python AS tests
+ARG MODE=test
+FROM python
+ARG GLOBAL
+ENV MODE=${MODE:-production} FROM_ABOVE=$GLOBAL
+SHELL ["/bin/bash", "-c"]
+CMD source a
+)");
+    EXPECT_THAT(draft(R"(services:
+  a: {build: .}
+  b: {build: {dockerfile_inline: "FROM python\nCMD [\"inline\"]"}}
+)")
+                    .services,
+                ElementsAre(EndsWith("FROM_ABOVE=g MODE=production /bin/bash -c 'source a'"),
+                            EndsWith(" inline")));
+}
+
+TEST_F(Compose, TranslatesThePathsOfTheContainerOrNamesThem) {
+    write("start.sh", "#!/usr/bin/env bash\ncat /app/motd\n");
+    write("conf/web.ini", "");
+    write("Dockerfile", R"(FROM golang AS build
+COPY . /src
+FROM alpine
+WORKDIR /app
+COPY --from=build /src/main .
+COPY start.sh .
+ENTRYPOINT ["/app/start.sh"]
+CMD ["/app/main", "--config=/etc/shop/web.ini", "/no/such/file", "http://a.test/app/main"]
+)");
+    EXPECT_THAT(draft("services: {a: {build: ., volumes: ['./conf:/etc/shop']}}").services,
+                ElementsAre(EndsWith(" bash ./start.sh ./main --config=./conf/web.ini "
+                                     "/no/such/file http://a.test/app/main")));
+    for (const char* const part : {"do not exist yet: ./main.", "replace them: /no/such/file.",
+                                   "./start.sh uses paths of the container: /app/motd."})
+        EXPECT_THAT(comments(), HasSubstr(part));
+}
+
+TEST_F(Compose, FindsTheWorkingFolderAboveAMountedPackage) {
+    write("src/shop/main.py", "");
+    EXPECT_THAT(draft(R"(services:
+  a: {image: python, working_dir: /code, volumes: ["./src/shop:/code/shop"], command: python -m shop}
+)")
+                    .services,
+                ElementsAre(HasSubstr("/src && ")));
+}
+
+TEST_F(Compose, PutsAServiceThatRunsOnceIntoTheSetUp) {
+    const auto setup = draft(R"(services:
+  web: {build: ., command: serve, depends_on: [tables, jobs]}
+  tables: {build: ., command: create, restart: "no"}
+  jobs: {build: ., command: work}
+)");
+    EXPECT_THAT(*setup.set_up, EndsWith("create)"));
+    EXPECT_THAT(setup.services, ElementsAre(EndsWith("work"), EndsWith("serve")));
+    EXPECT_THAT(comments(), HasSubstr("It seems to run once."));
 }
 
 TEST_F(Compose, KeepsTextAsText) {
