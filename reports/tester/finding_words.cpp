@@ -149,7 +149,8 @@ std::string consequence_of(const tester::Finding& finding) {
         return "the work on it blocks the connection, so its worker misses its heartbeats and is "
                "disconnected at every attempt";
     if (promise == Promise::none_late)
-        return fmt::format("it takes effect after {}, and --within allows {}",
+        return fmt::format("{} takes effect after {}, and --within allows {}",
+                           record.application ? "the request's work" : "it",
                            tester::time_text(finding.delay()),
                            tester::time_text(record.within.value()));
     if (resets_offset(finding.plan) &&

@@ -402,6 +402,16 @@ CauseRows consuming_causes() {
          .title = "{service} goes on after an error at {0}, as if it had succeeded",
          .test = swallowed_error,
          .repairs = {{retry_in_celery, has_raised_in_celery},
+                     // The fetch has succeeded, or there would be nothing to acknowledge.
+                     {"Leave the message unacknowledged until its work is done or its retry is "
+                      "stored. If a library stores the retry in the server that is down, retry "
+                      "inside the job for as long as an outage may last.",
+                      [](const Incident& it, const Match& match) {
+                          return it.fault()->is(Action::Kind::fetch) && it.record().lasting &&
+                                 match.steps.back()->is(Action::Kind::ack);
+                      },
+                      "{service} acknowledges a message although an outage kept it from doing the "
+                      "work"},
                      {"Check the result of {0}. After an error, retry it, or roll back and fail "
                       "the request.",
                       [](const Incident& it, const Match&) { return !it.fault()->traits.is_job; }},

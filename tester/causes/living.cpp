@@ -47,6 +47,18 @@ bool stays_slow(const Incident& it, const Match& /*match*/) {
            (fault.fault == Fault::silent_connection && fault.at.command.starts_with("idle ("));
 }
 
+/// The service whose last replica has taken no step since an idle break stopped the others.
+MaybeMatch silent_standby(const Incident& it) {
+    if (!it.has_fault({"idle break"}) || !it.lacks_work()) return {};
+    const std::vector<Event>& events = it.record().events;
+    const auto stop = std::ranges::find(events, Event::Kind::stopped, &Event::kind);
+    if (stop == events.end()) return {};
+    const bool acts = std::any_of(stop, events.end(), [&](const Event& each) {
+        return each.service == stop->service && each.connection != 0 && !each.reply.empty();
+    });
+    return acts ? MaybeMatch() : Match{stop->service};
+}
+
 /// A service that still reaches the server in the last request lacks something else.
 MaybeMatch no_reconnect(const Incident& it) {
     const bool loses_request = it.has_fault({"request lost", "answer lost"});
@@ -54,6 +66,7 @@ MaybeMatch no_reconnect(const Incident& it) {
         (hangs(it) || (it.lacks_work() && it.fault() == nullptr)))
         return Match{it.record().lack_child.front().service};
     if (stays_slow(it, {})) return match_if(true, it);
+    if (MaybeMatch standby = silent_standby(it)) return standby;
     if (it.breaks(Promise::none_stuck) && it.has_fault({"silent connection"}) &&
         !it.is_redelivered() && it.record().broker_redelivers)
         return match_if(true, it);
@@ -158,8 +171,8 @@ CauseRows living_causes() {
                    return outage && outage->last_attempt &&
                           outage->last_attempt->measured > timing::long_outage;
                }},
-              {"It keeps using the broken connection. Open a new one after an error, or exit so "
-               "that a supervisor restarts the process.",
+              {"After an error, open a new connection, and repeat any LISTEN or SUBSCRIBE on it. "
+               "Or exit, so that a supervisor restarts the process.",
                keeps_connection},
               {"Retry the whole recovery after an error at any of its requests, and not only the "
                "connection. If a library does the recovery, try its latest version.",

@@ -74,12 +74,18 @@ std::string reaction_text(const LastingFault& fault) {
                                  : fmt::format("a second replica of {} sends the same call", who);
 }
 
+/// Whole minutes would lose up to a third of a short limit.
+std::string limit_text(std::chrono::milliseconds time) {
+    if (time < std::chrono::minutes{2} || time >= std::chrono::minutes{10}) return time_text(time);
+    return fmt::format("{} s", std::chrono::round<std::chrono::seconds>(time).count());
+}
+
 std::string span_text(const LastingFault::Time& time) {
     constexpr int tolerance = 5;
     if (time.measured < std::chrono::seconds{1}) return "under 1 s";
     if (time.measured - time.at_least <= time.measured / tolerance)
-        return "up to " + time_text(time.measured);
-    return fmt::format("between {} and {}", time_text(time.at_least), time_text(time.measured));
+        return "up to " + limit_text(time.measured);
+    return fmt::format("between {} and {}", limit_text(time.at_least), limit_text(time.measured));
 }
 
 double in_seconds(std::chrono::milliseconds time) {

@@ -18,12 +18,11 @@ void IdleBreak::begin(How how, std::vector<model::Server*> servers) {
     if (servers_.size() == 1) event.server = servers_.front()->name();
     if (how == How::silence)
         event.sentence = stand_ins_.empty() ? "idle connections go silent"
-                                            : "idle connections go silent in one replica, "
-                                              "before and after the others stop";
+                                            : "the idle connections of one replica go silent, and "
+                                              "again after the other replicas stop";
     else if (!stand_ins_.empty())
         event.sentence =
-            "idle connections break in one replica, before and after the "
-            "others stop";
+            "the idle connections of one replica break, and again after the other replicas stop";
     catch_connections();
 }
 

@@ -88,7 +88,21 @@ def report_regularly():
             time.sleep(1 if IS_RIGHT else 10**8)
 
 
+def stand_by():
+    """The replica with the lock writes the reports. Only the right form of a standby reconnects."""
+    with connect() as database:
+        while True:
+            with contextlib.suppress(() if IS_RIGHT else psycopg.Error):
+                if database.execute("select pg_try_advisory_lock(1)").fetchone()[0]:
+                    break
+            time.sleep(20)
+        while True:
+            time.sleep(600 - time.time() % 600)
+            database.execute("insert into reports (title) values ('sales')")
+
+
 ROLES = {
+    "stands_by": stand_by,
     "parks": lambda: poll(None if IS_RIGHT else 30),
     "deletes": lambda: poll(30),
     "listens": listen,

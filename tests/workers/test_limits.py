@@ -117,6 +117,15 @@ class Applications(WithLimits):
         self.assertIn("no longer comes", found["LOST"]["damage"])
         self.run_test(set(), *options, *service("clock", "limit_service.py", "reports", "right"))
 
+    def test_standby_that_never_reconnects(self):
+        options = (*only("idle-break"), *DATABASE, "--replicas", "clock=2")
+        found, _ = self.run_test({"LOST"}, *options, *service("clock", "limit_service.py", "stands_by"))
+        self.assertEqual(found["LOST"]["title"], "clock does not recover from a broken connection")
+        self.run_test(set(), *options, *service("clock", "limit_service.py", "stands_by", "right"))
+
+    def test_our_own_pause_is_no_delay(self):
+        self.run_test(set(), *only("paused"), "--within", "30s", *application("parks", "right"))
+
     def test_silent_listener_makes_work_late(self):
         def late_at(*role):
             self.run_test({"LATE"}, *only("silent-connection"), "--within", "1s", *application(*role))

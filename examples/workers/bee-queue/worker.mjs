@@ -13,7 +13,9 @@ const report = (error) => console.error(error.message);
 const redis = new Redis(url, {maxRetriesPerRequest: null});
 redis.on("error", report);
 
-const queue = new Queue("payments", {redis: {url}, getEvents: false, sendEvents: false});
+// By default, Bee-Queue's client stops reconnecting after an hour, and the worker stays idle for good.
+const connection = {url, connect_timeout: 2 ** 31 - 1};
+const queue = new Queue("payments", {redis: connection, getEvents: false, sendEvents: false});
 queue.on("error", report);
 queue.process(async (job) => {
     const key = `paid:${job.data.order}`;
