@@ -64,6 +64,13 @@ Command environment_with(const Container& container, const Project& project, Loc
             !is_path ? *value : paths.translated(paths.is_mounted(plain) ? Text(plain) : *value);
         if (local.value() != plain)
             command.checks.push_back(fmt::format("{} is {} in the container.", name, plain));
+        for (const Path& volume : container.volumes)
+            if ((local.value() + "/").find(volume.string() + "/") != std::string::npos)
+                command.checks.push_back(
+                    fmt::format("{} names the volume at {}. Replace that with a local folder.",
+                                name, volume.string()));
+        if (plain.starts_with("sqlite:"))
+            command.checks.push_back(fmt::format(R"(Name the file of {} with "sqlite".)", name));
         command.text += fmt::format("{}={} ", Text(name).word(), local.word());
     }
     return command;
@@ -90,13 +97,11 @@ Command command_of(const Container& container, const Project& project) {
 
     const std::vector<Text> process = paths.process();
     std::vector<std::string> words;
-    if (process.empty() || process.front().value().starts_with('-')) {
+    const bool lacks_command = process.empty() || process.front().value().starts_with('-');
+    if (lacks_command) {
         words.emplace_back(missing_command);
-        command.checks.emplace_back("Write its command, which only its image knows.");
-    } else {
         command.checks.emplace_back(
-            "The command must work on this machine, so build the service and install its "
-            "packages.");
+            "Write its command, which only its image knows, or remove the service.");
     }
     if (!container.build && container.known == nullptr)
         command.checks.emplace_back("Add its folder and any entry point of its image.");
@@ -107,6 +112,8 @@ Command command_of(const Container& container, const Project& project) {
             "Turn off its reloader, which slows the test and hides crashes.");
     command.text += fmt::to_string(fmt::join(words, " "));
     command.checks.insert(command.checks.end(), container.checks.begin(), container.checks.end());
+    // Every service gets this one, so it must not hide the others.
+    if (!lacks_command) command.checks.emplace_back("Build it, and install its packages here.");
     return command;
 }
 

@@ -184,7 +184,10 @@ struct ContainerReader {
             const bool is_bind = item.is_map()
                                      ? value_of(item["type"]) == "bind"
                                      : parts.size() > 1 && parts[0].find_first_of("./") == 0;
-            if (is_bind) binds.push_back({merged.path_in(item, parts[0]), target});
+            if (is_bind)
+                binds.push_back({merged.path_in(item, parts[0]), target});
+            else
+                container.volumes.push_back(target);
         }
         std::vector<Mount>& mounts = container.stage.mounts;
         mounts.insert(mounts.end(), binds.begin(), binds.end());

@@ -160,7 +160,8 @@ private:
                 "its hosts.",
                 container.image.shown());
         if (container.replicas == 0) return "It has 0 replicas.";
-        if (std::ranges::count(container.stage.command, "flower", &Text::value) > 0)
+        if (container.name == "flower" ||
+            std::ranges::count(container.stage.command, "flower", &Text::value) > 0)
             return "The test needs no dashboard.";
         if (!container.runs_once && active_in("services") >= most_drafted_services)
             return fmt::format("A test has at most {} services.", most_drafted_services);

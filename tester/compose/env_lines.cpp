@@ -106,8 +106,10 @@ private:
                 take(at + 1);
                 return value;
             }
-            if (rest_[at] == '\\' && at + 1 < rest_.size() && rest_[++at] != rest_.front())
-                value += '\\';
+            if (rest_[at] == '\\' && at + 1 < rest_.size()) {
+                ++at;
+                if (rest_[at] != rest_.front()) value += '\\';
+            }
             value += rest_[at];
         }
         throw scenarios::BadInput({file_, number_},

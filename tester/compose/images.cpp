@@ -49,7 +49,7 @@ const std::vector<Image>& image_table() {
         {tool, "", "*zookeeper kafka-ui kafdrop kafka-manager kowl akhq redpandadata/console"},
         {tool, "", "adminer pgadmin4 phpmyadmin mongo-express redisinsight redis-commander flower"},
         {tool, "", "grafana/* prom/* jaegertracing/* zipkin* opentelemetry-collector* kibana"},
-        {tool, "", "certbot pact-broker swagger-ui"},
+        {tool, "", "certbot pact-broker swagger-ui playwright cypress/*"},
         {runtime, "",
          "python node ruby golang php rust bun deno openjdk eclipse-temurin maven gradle "
          "alpine bash busybox debian ubuntu"},

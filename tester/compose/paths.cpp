@@ -67,9 +67,10 @@ Path LocalPaths::working_folder(const Container& container, const Project& proje
     return container.build ? container.build->context : project.folder;
 }
 
-bool LocalPaths::is_mounted(const std::string& path) const {
-    return mounted_path(container_.stage.mounts, path).has_value() ||
-           normal(path) == container_.stage.workdir;
+std::optional<Path> LocalPaths::local_path(const std::string& path) const {
+    if (auto local = mounted_path(container_.stage.mounts, path)) return local;
+    const Path& workdir = container_.stage.workdir;
+    return workdir == "/" ? std::nullopt : mounted_path({{folder_, workdir}}, path);
 }
 
 std::string LocalPaths::relative(const Path& local) const {
@@ -77,11 +78,9 @@ std::string LocalPaths::relative(const Path& local) const {
 }
 
 Text LocalPaths::translated_path(const std::string& path, bool changes_folder) {
-    const Path& workdir = container_.stage.workdir;
-    std::optional<Path> local = mounted_path(container_.stage.mounts, path);
-    if (!local && workdir != "/") local = mounted_path({{folder_, workdir}}, path);
+    const std::optional<Path> local = local_path(path);
     if (!local) {
-        if (!is_there(path)) unknown_.insert(path);
+        if (!is_there(path) && !path.starts_with("/dev/")) unknown_.insert(path);
         return Text(path);
     }
     const std::string text = relative(*local) + (path.ends_with('/') ? "/" : "");
@@ -131,12 +130,17 @@ Text LocalPaths::program(const Text& word) {
     return Text(path.filename().string());
 }
 
-std::string LocalPaths::look_at_script(const Text& word) {
+bool LocalPaths::is_script(const Text& word) const {
     const Path file = normal(folder_ / word.value());
-    if (!word.is_literal() || word.value().starts_with('/') || !is_file(file)) return {};
+    return word.is_literal() && !word.value().starts_with('/') && is_file(file) &&
+           (file.extension() == ".sh" || start_of(file).starts_with("#!"));
+}
+
+std::string LocalPaths::look_at_script(const Text& word) {
+    if (!is_script(word)) return {};
+    const Path file = normal(folder_ / word.value());
     const std::string text = start_of(file);
     const bool has_interpreter = text.starts_with("#!");
-    if (!has_interpreter && file.extension() != ".sh") return {};
 
     std::set<std::string> paths;
     for (const std::string_view path : absolute_paths_in(text, true))
@@ -166,10 +170,7 @@ std::vector<Text> LocalPaths::process() {
             Text local = is_program ? program(word) : translated(word);
             const std::string interpreter = look_at_script(local);
             if (is_program && !interpreter.empty()) result.emplace_back(interpreter);
-            if (result.empty() || is_program)
-                runs_command = local.value().ends_with("sh") &&
-                               is_file(normal(folder_ / local.value())) &&
-                               !local.value().starts_with('/');
+            if (is_program) runs_command = is_script(local);
             result.push_back(std::move(local));
         }
     return result;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -24,7 +25,7 @@ public:
     static Path working_folder(const Container& container, const Project& project);
 
     /// Whether it is an absolute path that leads to a file or folder of this machine.
-    bool is_mounted(const std::string& path) const;
+    bool is_mounted(const std::string& path) const { return local_path(path).has_value(); }
     /// `--log=./logs/web.log` for `--log=/app/logs/web.log`.
     Text translated(const Text& text);
     /// The same for a command. A script that cannot be executed here gets its interpreter.
@@ -32,6 +33,8 @@ public:
     std::vector<std::string> checks() const;
 
 private:
+    std::optional<Path> local_path(const std::string& path) const;
+    bool is_script(const Text& word) const;
     std::string relative(const Path& local) const;
     Text translated_path(const std::string& path, bool changes_folder);
     Text translated_literal(std::string_view text, bool is_start);

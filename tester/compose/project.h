@@ -31,6 +31,8 @@ struct Container {
     Stage stage = {};
     /// The volumes that are files or folders of this machine. They are among the stage's mounts.
     std::vector<Mount> binds = {};
+    /// Where its other volumes are mounted. They have no local path.
+    std::vector<Path> volumes = {};
     /// From its env files and its `environment`. One without a value is unset.
     std::map<std::string, std::optional<Text>> environment = {};
     std::vector<Port> ports = {};

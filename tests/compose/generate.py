@@ -25,7 +25,8 @@ class Generator:
         if not sign:
             return self.pick([f"${name} ", f"${{{name}}}"])
         nested = depth < 2 and self.random.random() < 0.3
-        return f"${{{name}{sign}{self.reference(names, depth + 1) if nested else self.pick(['d', '', 'a b'])}}}"
+        operand = self.reference(names, depth + 1) if nested else self.pick(["d", "", "a b"])
+        return f"${{{name}{sign}{operand}}}"
 
     def text(self):
         return "".join(

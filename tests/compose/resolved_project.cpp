@@ -54,7 +54,7 @@ json service_of(const compose::Container& container) {
 
 int main(int count, char** arguments) try {
     compose::Values shell;
-    for (char** entry = environ; *entry != nullptr; ++entry) {
+    for (char* const* entry = environ; *entry != nullptr; ++entry) {
         const std::string_view text = *entry;
         shell.emplace(text.substr(0, text.find('=')), text.substr(text.find('=') + 1));
     }

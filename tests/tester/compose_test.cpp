@@ -265,6 +265,20 @@ CMD ["/app/main", "--config=/etc/shop/web.ini", "/no/such/file", "http://a.test/
         EXPECT_THAT(comments(), HasSubstr(part));
 }
 
+TEST_F(Compose, GivesTheScriptBehindAnEntryPointItsInterpreter) {
+    write("entry", "#!/bin/sh\nexec \"$@\"\n");
+    write("start", "#!/bin/sh\necho started\n");
+    write("Dockerfile", "FROM python\nCOPY entry start /\nENTRYPOINT [\"/entry\"]\n");
+    const auto setup = draft("services: {a: {build: ., command: /start}}");
+    EXPECT_EQ(output_of(setup.services.at(0)), "started\n");
+}
+
+TEST_F(Compose, NamesAVariableThatPointsIntoAVolume) {
+    draft("services: {a: {build: ., volumes: ['d:/data'], environment: [DB=sqlite:////data/db]}}");
+    EXPECT_THAT(comments(), HasSubstr("DB names the volume at /data."));
+    EXPECT_THAT(comments(), HasSubstr(R"(Name the file of DB with "sqlite".)"));
+}
+
 TEST_F(Compose, FindsTheWorkingFolderAboveAMountedPackage) {
     write("src/shop/main.py", "");
     EXPECT_THAT(draft(R"(services:
