@@ -119,7 +119,9 @@ EndingEvaluator::Prepared EndingEvaluator::prepare_operation(std::uint64_t numbe
     prepared_calls_[call] = prepared.run.calls.back();
     for (call.request = 1; call.request < requests.size() && !host_.must_repeat(); ++call.request)
         prepared_calls_[call] =
-            adapted_call(requests[call.request], own, prepared.run, *facts_.flow_runs);
+            requests[call.request] == own
+                ? with_new_keys(prepared.run, facts_.flow_runs->at(own.flow))
+                : adapted_call(requests[call.request], own, prepared.run, *facts_.flow_runs);
     return prepared;
 }
 
@@ -142,7 +144,8 @@ bool EndingEvaluator::shares_row(FlowOperation operation, const FlowRequest& oth
     const Record record = host_.run_trial({.is_probe = true, .serial_order = {{1}, {0}}}, 1);
     const ApplicationResult& result = record.application.value();
     if (record.ending == Record::Ending::undecided || result.calls.size() < 2 ||
-        !result.calls.front().failure.empty())
+        !result.calls.front().failure.empty() ||
+        plain_bytes(prepared_calls_.at({1}).request) == plain_bytes(prepared_calls_.at({}).request))
         return false;
     const std::set<std::string> theirs = rows_changed_by(1, *result.writes);
     const std::set<std::string> own = rows_changed_by(2, *result.writes);

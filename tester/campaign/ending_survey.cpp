@@ -200,6 +200,11 @@ void EndingEvaluator::add_overlaps(FlowOperation& operation, FlowSurvey& survey)
         else if (parked_.contains(others[i]->label))
             survey.apart.insert(fmt::format("{} during {}", others[i]->label, operation.label));
     }
+    // The key makes an identical copy harmless, and a second customer has rows of its own.
+    const FlowRequest own = operation.requests.at(0);
+    if (operation.is_idempotent && !tables.empty() && context_.topology.has_open_ends &&
+        !host_.must_repeat() && shares_row(operation, own))
+        operation.requests.push_back(own);
 }
 
 /// It changes nothing until it has succeeded, so that it can be repeated.

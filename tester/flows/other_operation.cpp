@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -93,7 +94,52 @@ void aim_at_same_row(HttpCall& call, const FlowRequest& other, const FlowRequest
     target.replace(0, target.find('?'), fmt::format("{}", fmt::join(path, "/")));
 }
 
+void add_tokens(const HttpCall& call, std::set<std::string, std::less<>>& tokens) {
+    std::string text = call.request.target + " " + call.request.body;
+    for (const auto& [name, value] : call.request.fields) text += " " + value;
+    if (call.reply) {
+        text += " " + plain_body(*call.reply);
+        for (const auto& [name, value] : call.reply->fields) text += " " + value;
+    }
+    for (const std::string_view token : tokens_in(text)) tokens.emplace(token);
+}
+
+/// It keeps the key of the run, or else its form, as a UUID or a time must.
+std::string other_token(std::string token, const std::string& key) {
+    const std::size_t digit = token.find_last_of("0123456789");
+    if (token.find(key) != std::string::npos || digit == std::string::npos) return token + "-2";
+    token[digit] = token[digit] == '1' ? '0' : '1';
+    return token;
+}
+
 }  // namespace
+
+HttpCall with_new_keys(const FlowRun& live, const FlowRun& recorded) {
+    std::set<std::string, std::less<>> known;
+    for (const HttpCall& each : recorded.calls) add_tokens(each, known);
+    for (std::size_t i = 0; i + 1 < live.calls.size(); ++i) add_tokens(live.calls[i], known);
+    const auto renewed = [&](std::string_view text, bool is_key) {
+        std::string result;
+        const auto* rest = text.begin();
+        for (const std::string_view token : tokens_in(text)) {
+            result.append(std::exchange(rest, token.end()), token.begin());
+            result += is_key || !known.contains(token) ? other_token(std::string(token), live.key)
+                                                       : std::string(token);
+        }
+        return result.append(rest, text.end());
+    };
+    HttpCall call = live.calls.back();
+    model::http::Request& request = call.request;
+    request.target = renewed(request.target, false);
+    if (!request.fields.contains("content-encoding")) request.body = renewed(request.body, false);
+    for (auto& [name, value] : request.fields)
+        if (name.find("idempotency") != std::string::npos)
+            value = renewed(value, true);
+        else if (name.ends_with("-id") && !is_credential(name))
+            value = renewed(value, false);
+    call.bytes = plain_bytes(request);
+    return call;
+}
 
 HttpCall adapted_call(const FlowRequest& other, const FlowRequest& own, const FlowRun& live,
                       const std::vector<FlowRun>& recorded) {

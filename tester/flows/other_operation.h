@@ -14,4 +14,8 @@ namespace redeliver::tester {
 HttpCall adapted_call(const FlowRequest& other, const FlowRequest& own, const FlowRun& live,
                       const std::vector<FlowRun>& recorded);
 
+/// The last request of `live`, as its customer would send a second one for the same rows. What the
+/// flow has made up for this request, such as its idempotency key, gets another value.
+HttpCall with_new_keys(const FlowRun& live, const FlowRun& recorded);
+
 }  // namespace redeliver::tester

@@ -142,7 +142,11 @@ std::uint64_t version_of(const Case& recorded) {
     int generation = 1;
     for (const PlannedFault& each : faults_of(plan))
         generation = std::max(generation, first_row(each.fault).generation);
-    if (std::max(generation, generation_of(setup.claims)) > 5 || recorded.has_open_ends) return 15;
+    const std::vector<FlowRequest>& requests = setup.operation.requests;
+    const bool has_new_keys = !requests.empty() && std::ranges::count(requests, requests[0]) > 1;
+    if (std::max(generation, generation_of(setup.claims)) > 5 || recorded.has_open_ends ||
+        has_new_keys)
+        return 15;
     if (generation > 4 || setup.is_scheduled || plan.only_watches_schedule()) return 14;
     if (setup.has_flows() || setup.refuses_tls) return 13;
     if (!setup.claims.empty()) return 12;

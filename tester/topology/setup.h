@@ -36,7 +36,8 @@ struct FlowRequest {
 struct FlowOperation {
     /// Its name, with a number if another operation has the same.
     std::string label = {};
-    /// Its own, and then those of the other operations that overlap it.
+    /// Its own, and then those of the other operations that overlap it. If its own comes again,
+    /// that one is sent with new keys.
     std::vector<FlowRequest> requests = {};
     /// A caller may send it again.
     bool is_idempotent = false;

@@ -16,8 +16,11 @@ void Caller::begin() {
         waiting_.push_back(rival_of(*fault));
     else if (fault && fault->fault == Fault::swapped)
         std::swap(waiting_.at(fault->at.request), waiting_.at(fault->at.request + 1));
-    for (const FlowRequest& each : trial_.setup.operation.requests)
-        trial_.record.application.value().request_names.push_back(each.name);
+    const std::vector<FlowRequest>& requests = trial_.setup.operation.requests;
+    std::vector<std::string>& names = trial_.record.application.value().request_names;
+    for (const FlowRequest& each : requests)
+        names.push_back(names.empty() || each != requests.front() ? each.name
+                                                                  : each.name + " with a new key");
     if (needs_other_key(trial_.plan)) ledger_.add_other_key();
     ledger_.at(1).is_published = true;
     send_next();
@@ -119,7 +122,8 @@ void Caller::send(SentCall call, std::string what) {
     if (trial_.setup.requests.size() > 1)
         what += fmt::format(" (request {})", call.call.request + 1);
     if (trial_.setup.has_flows())
-        what += fmt::format(" ({})", trial_.setup.operation.requests.at(call.call.request).name);
+        what += fmt::format(" ({})",
+                            trial_.record.application.value().request_names.at(call.call.request));
     if (call.call.has_other_key) what += " with another key";
     calls.push_back(std::move(call));
     start(calls.size() - 1, std::move(what));

@@ -92,6 +92,18 @@ TEST(Flows, AnotherOperationGetsTheIdsAndTheTokenOfThisRun) {
                       .request));
 }
 
+TEST(Flows, ASecondRequestGetsNewKeysAndKeepsItsRows) {
+    const auto transfer = [](const std::string& key, const std::string& id, const char* header) {
+        return call("POST /transfers", header, fmt::format("from=ann-{}&to=77&id={}", key, id));
+    };
+    const FlowRun recorded = {
+        "o-1", {call("PUT /accounts/ann-o-1"), transfer("o-1", "4a2f", "Idempotency-Key: k7")}};
+    const FlowRun live = {
+        "o-9", {call("PUT /accounts/ann-o-9"), transfer("o-9", "c35e", "Idempotency-Key: k7")}};
+    EXPECT_EQ(with_new_keys(live, recorded).bytes,
+              plain_bytes(transfer("o-9", "c31e", "Idempotency-Key: k1").request));
+}
+
 TEST(Flows, ACaseKeepsItsOperation) {
     Case recorded;
     recorded.setup.flows = {"a: sh a", "sh b"};

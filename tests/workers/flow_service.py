@@ -11,6 +11,8 @@ store = redis.Redis.from_url(os.environ["REDIS_URL"], decode_responses=True, ret
 CLOSE = """local state = redis.call('HGET', KEYS[1], 'state')
 if state == 'open' then redis.call('HSET', KEYS[1], 'state', ARGV[1]) end
 return state"""
+ADD_TIP = """if not redis.call('SET', KEYS[2], 1, 'NX') then return end
+redis.call('HSET', KEYS[1], 'tips', tonumber(ARGV[1]) or (redis.call('HGET', KEYS[1], 'tips') or 0) + 5)"""
 
 
 def close(order, state):
@@ -20,6 +22,12 @@ def close(order, state):
     if before == "open":
         store.hset(order, "state", state)
     return before
+
+
+def add_tip(order, key):
+    """Each key counts once. The wrong form computes the total from an earlier read."""
+    total = int(store.hget(order, "tips") or 0) + 5 if "wrong" in sys.argv else ""
+    store.eval(ADD_TIP, 2, order, f"tip:{key}", total)
 
 
 class Api(BaseHTTPRequestHandler):
@@ -36,6 +44,9 @@ class Api(BaseHTTPRequestHandler):
         match self.path.split("/")[1:]:
             case "orders", name:
                 store.hsetnx(f"order:{name}", "state", "open")
+                return 200, ""
+            case "orders", name, "tips":
+                add_tip(f"order:{name}", self.headers["Idempotency-Key"])
                 return 200, ""
             case "orders", name, state:
                 return (200 if close(f"order:{name}", state) in ("open", state) else 409), ""

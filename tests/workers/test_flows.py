@@ -35,6 +35,13 @@ class Essentials(WithReview):
         [case] = self.folder.glob("out/operation-3-*/different*.json")
         self.gives(1, [f"starts ({PAY})"], "--case", str(case))
 
+    def test_two_requests_of_one_customer_race(self):
+        tips = (*flow("", "/tips -H Idempotency-Key:tip-{key}"), *only("requests-overlap"))
+        self.gives(1, ["while POST /orders/{id}/tips with a new key runs"], *api("wrong"), *tips)
+        [case] = self.folder.glob("out/operation-2-*/different*.json")
+        self.gives(1, ["with a new key"], "--case", str(case))
+        self.gives(0, [], *api(), *tips, "--all-steps")
+
     def test_flows_that_cannot_be_tested(self):
         self.gives(64, ["'pay' failed", "POST /x, got HTTP 401"], *api(), "--flow", f"pay: {POST}/x")
         self.gives(64, ["writes nothing"], *api(), "--flow", f"{POST}/ping")
