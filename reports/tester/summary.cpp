@@ -310,7 +310,8 @@ std::string limit_lines(const std::vector<tester::Limit>& limits, const Look& lo
 
 std::string delay_text(const tester::Finding& slowest) {
     if (slowest.delay() < std::chrono::seconds{1})
-        return "under 1 s for every message that took effect";
+        return slowest.record.application ? "under 1 s for all work that took effect"
+                                          : "under 1 s for every message that took effect";
     return fmt::format("up to {}, when {}", tester::time_text(slowest.delay()), cause_of(slowest));
 }
 

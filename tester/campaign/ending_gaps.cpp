@@ -6,6 +6,7 @@
 
 #include "tester/campaign/ending_evaluator.h"
 #include "tester/campaign/evidence_gaps.h"
+#include "tester/messages/message_template.h"
 
 namespace redeliver::tester {
 
@@ -65,6 +66,11 @@ std::vector<Gap> EndingEvaluator::gaps(const Baseline& baseline, const Usage& us
     if (setup_.requests.size() == 1)
         gaps.add(Kind::faults, Weight::listed,
                  "the order of events, because only one request is sent (repeat --request)");
+    if (!setup_.has_own_work() && setup_.compares_data() &&
+        MessageTemplate(setup_.message).is_ordered())
+        gaps.add(Kind::inputs, Weight::prevents_pass,
+                 "the order that {k} asks for, because an application gets only one --message "
+                 "(publish an older and a newer one with two --request commands)");
     if (setup_.sqlite)
         gaps.add(Kind::database, Weight::limits_result,
                  "faults at and between the commits of SQLite");

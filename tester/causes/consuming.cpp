@@ -89,7 +89,20 @@ MaybeMatch skipped_record(const Incident& it) {
                : MaybeMatch();
 }
 
+/// The caller has been told of a success, and nothing was stored or sent before that.
+bool is_answered_first(const Incident& it) {
+    const auto& result = it.record().application;
+    if (!result || result->is_scheduled || result->calls.empty() || !result->changes.empty() ||
+        it.fault() == nullptr || it.has_failed_request() || !it.lacks_work())
+        return false;
+    return std::ranges::all_of(it.baseline(), [](const Action* each) {
+        return !each->is(Action::Kind::fetch) &&
+               (each->traits.is_job || each->is(Action::Kind::read));
+    });
+}
+
 MaybeMatch ack_before_work(const Incident& it) {
+    if (is_answered_first(it)) return match_of({it.fault()});
     const Action* const ack = first_of(it.attempt(), Action::Kind::ack);
     if (ack == nullptr || !is_gone_unfinished(it)) return {};
     // After an error, a later acknowledgement is a reaction to it. A killed process has not
@@ -157,17 +170,19 @@ bool is_never_retried(const Incident& it) {
            std::max<std::size_t>(1, those_of(it.baseline(), is_alike).size());
 }
 
+bool differs_from_baseline(const Incident& it, const Action& action) {
+    const Action* const usual = it.in_baseline(action);
+    return usual == nullptr ||
+           (action.verb() == "UPDATE" && usual->statement() != action.statement());
+}
+
 /// It goes on as in the baseline, so it has not noticed the error, or has only logged it.
 MaybeMatch swallowed_error(const Incident& it) {
     if (!is_never_retried(it) || (!it.record().application && is_left_in_broker(it))) return {};
     const Actions next = those_of(after_error(it), [](const Action& each) {
         return each.is_effect() || each.is(Action::Kind::ack) || each.is(Action::Kind::reject);
     });
-    const auto is_new = [&](const Action& each) {
-        const Action* const usual = it.in_baseline(each);
-        return usual == nullptr ||
-               (each.verb() == "UPDATE" && usual->statement() != each.statement());
-    };
+    const auto is_new = [&](const Action& each) { return differs_from_baseline(it, each); };
     if (first_of(next, is_new) != nullptr) return {};
     if (!next.empty()) return match_of({it.fault(), next.back()});
     // To fail a request after its commit would only leave it half done.
@@ -201,7 +216,15 @@ MaybeMatch no_retry(const Incident& it) {
                             (it.is_error() || it.has_stopped()) && !is_attempted_again(it) &&
                             first_of(it.attempt(), Action::Kind::fetch) != nullptr,
                         it);
-    if (!is_never_retried(it) || first_of(it.attempt(), Action::Kind::fetch) == nullptr) return {};
+    if (!is_never_retried(it)) return {};
+    const auto records_failure = [&](const Action& each) {
+        return each.verb() == "UPDATE" && differs_from_baseline(it, each) &&
+               it.has_wrong_rows(each);
+    };
+    if (const Action* const write = first_of(after_error(it), records_failure);
+        write != nullptr && is_one_of(it.fault()->traits.server, {"HTTP", "SMTP"}))
+        return match_of({it.fault(), write});
+    if (first_of(it.attempt(), Action::Kind::fetch) == nullptr) return {};
     const auto gives_up = [](const Action& each) {
         return each.is(Action::Kind::ack) ||
                (each.is(Action::Kind::other) && each.traits.changes_broker);
@@ -375,16 +398,21 @@ CauseRows consuming_causes() {
         {.name = "ack-before-work",
          .title = "{service} acknowledges a message before its work is done",
          .test = ack_before_work,
-         .repairs = {{retry_in_celery, has_raised_in_celery},
-                     {"Set task_acks_late=True, so that Celery acknowledges a task after its "
-                      "work.{caution}",
-                      [](const Incident& it, const Match&) { return it.uses("Celery"); }},
-                     {retry_in_rq, [](const Incident& it, const Match&) { return it.uses("RQ"); }},
-                     {"Commit an offset only when that record and all before it are done, and "
-                      "everything produced for them is acknowledged. With auto-commit, store the "
-                      "offset only after the work.{caution}",
-                      is_on_kafka},
-                     {"Send {0} only after {1} has succeeded and is committed.{caution}"}},
+         .repairs =
+             {{"Store the work, or a job for it, before you answer. After an error, fail the "
+               "request, so that the caller sends it again.{caution}",
+               [](const Incident& it, const Match&) { return is_answered_first(it); },
+               "{service} answers a request before it has stored its work"},
+              {retry_in_celery, has_raised_in_celery},
+              {"Set task_acks_late=True, so that Celery acknowledges a task after its "
+               "work.{caution}",
+               [](const Incident& it, const Match&) { return it.uses("Celery"); }},
+              {retry_in_rq, [](const Incident& it, const Match&) { return it.uses("RQ"); }},
+              {"Commit an offset only when that record and all before it are done, and "
+               "everything produced for them is acknowledged. With auto-commit, store the "
+               "offset only after the work.{caution}",
+               is_on_kafka},
+              {"Send {0} only after {1} has succeeded and is committed.{caution}"}},
          .lesson = "ack-first"},
         {.name = "ack-on-fetch",
          .title = "{service} takes a message out of the broker as soon as it fetches it",
@@ -407,8 +435,8 @@ CauseRows consuming_causes() {
                       "stored. If a library stores the retry in the server that is down, retry "
                       "inside the job for as long as an outage may last.",
                       [](const Incident& it, const Match& match) {
-                          return it.fault()->is(Action::Kind::fetch) && it.record().lasting &&
-                                 match.steps.back()->is(Action::Kind::ack);
+                          return it.fault()->traits.is_fetch && it.record().lasting &&
+                                 match.steps.size() > 1;
                       },
                       "{service} acknowledges a message although an outage kept it from doing the "
                       "work"},
@@ -420,7 +448,14 @@ CauseRows consuming_causes() {
         {.name = "no-retry",
          .title = "{service} gives up a job after its first delivery",
          .test = no_retry,
-         .repairs = {{"Add interval to the job's Retry, such as interval=[10, 60, 600]. Without "
+         .repairs = {{"After a timeout or a broken connection, the call may have succeeded or not. "
+                      "Leave the work open, and send the call again with the same idempotency "
+                      "key. Record a failure only if the reply says that it is final.",
+                      [](const Incident&, const Match& match) {
+                          return match.steps.size() > 1 && match.steps.back()->verb() == "UPDATE";
+                      },
+                      "{service} takes an error at {0} as final, and records that with {1}"},
+                     {"Add interval to the job's Retry, such as interval=[10, 60, 600]. Without "
                       "it, RQ makes all attempts at once. Such a job needs a worker with "
                       "--with-scheduler.",
                       [](const Incident& it, const Match& match) {

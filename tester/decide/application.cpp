@@ -75,9 +75,10 @@ bool Decider::watches_idle(Milliseconds length) {
     using std::chrono::minutes;
     if (!skips_quiet_time(length, "the idle watch", true)) return false;
     if (trial_.has_clock && !decision_.reason.empty())
-        decision_.reason += fmt::format(
-            " ({} of {} minutes)", std::chrono::floor<minutes>(trial_.progress.skipped).count(),
-            std::chrono::ceil<minutes>(length).count());
+        decision_.reason +=
+            fmt::format(" ({} of {} minutes on the services' clock)",
+                        std::chrono::floor<minutes>(trial_.progress.skipped).count(),
+                        std::chrono::ceil<minutes>(length).count());
     return true;
 }
 

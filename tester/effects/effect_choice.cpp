@@ -258,6 +258,10 @@ void EffectCounter::refuse_missing_effects(const Tallies& tallies, const std::st
     std::string hint =
         "say how the work shows, with --effects COMMAND or with --effects-output REGEX for a "
         "worker that prints the key";
+    if (MessageTemplate(setup_.message).is_ordered())
+        hint +=
+            "; if it keeps only the newest state, test it with --service and two --request "
+            "commands that publish an older and a newer event";
     for (const std::string& name : calls_without_key())
         hint = fmt::format("to count the calls that name no message, use --effects-in '{}'", name);
     for (const auto& [place, tally] : tallies)
@@ -271,11 +275,11 @@ void EffectCounter::refuse_missing_effects(const Tallies& tallies, const std::st
     if (setup_.postgres && !setup_.is_producer)
         hint += fmt::format(
             "; if the database remembers {} from a run with another --out, empty it", key);
-    throw NotTestable(fmt::format("no effect was seen: {} {}; {}",
-                                  setup_.effects_in
-                                      ? fmt::format("'{}' does not show", *setup_.effects_in)
-                                      : "no lasting data in the broker and no HTTP call shows",
-                                  key, hint));
+    throw NotTestable(fmt::format(
+        "no effect was seen: {} {}; {}",
+        setup_.effects_in ? fmt::format("'{}' does not show", *setup_.effects_in)
+                          : "no lasting data in the broker and no HTTP call shows the message",
+        key, hint));
 }
 
 std::string EffectCounter::source() const {

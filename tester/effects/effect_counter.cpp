@@ -59,11 +59,16 @@ std::string EffectCounter::existing_effects(const std::function<void()>& attend)
     Record ignored;
     count(ignored, attend);
     constexpr int not_found = 127;
-    if (is_query(*setup_.effects) && last_printed_.exit_code != 0)
+    // A worker may create its tables when it starts. If it does not, the baseline says so.
+    static const std::regex missing_table(R"(relation "[^"]*" does not exist)");
+    const std::string& errors = last_printed_.errors;
+    const std::string first_error = errors.substr(0, std::min(errors.find('\n'), std::size_t{500}));
+    if (is_query(*setup_.effects) && last_printed_.exit_code != 0 &&
+        !std::regex_search(first_error, missing_table))
         throw NotTestable(
             last_printed_.exit_code == not_found
                 ? "--effects: a query needs psql, which is in Debian's package postgresql-client"
-                : "--effects: " + last_printed_.errors.substr(0, last_printed_.errors.find('\n')));
+                : "--effects: " + first_error);
     for (std::string& line : lines_of(last_printed_.text)) old_lines_.insert(std::move(line));
     return last_printed_.text;
 }

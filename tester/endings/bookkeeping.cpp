@@ -146,6 +146,11 @@ std::optional<Explanation> Bookkeeping::of_cell(const RowPattern* pattern, const
         if_written(change.cells.contains(column) ? &change.cells.at(column) : nullptr);
     // The cell names another row.
     if (!usual && !found) return {};
+    // An empty JSON object has got members, which are cells of their own.
+    const auto member = change.cells.lower_bound(column + ".");
+    if (!found && usual->value.empty() && member != change.cells.end() &&
+        member->first.starts_with(column + "."))
+        return Explanation();
     if ((!usual || is_time_stamp(*usual)) && (!found || is_time_stamp(*found)))
         return Explanation{
             .rules = {{Rule::time_stamp, fmt::format("{}.{}", change.place, column)}}};

@@ -70,6 +70,9 @@ bool Series::has_heartbeat_name() const {
 }
 
 bool Series::is_heartbeat() const {
+    // Such a row changes whenever its holder does, also because the clock has jumped.
+    if (kind != Write::Kind::mail && is_named_like(place, "leader election lock mutex"))
+        return true;
     return is_frequent() && (operation != Operation::insert || has_heartbeat_name());
 }
 

@@ -34,7 +34,7 @@ bool IdleBreak::has_younger_replica(const Worker& worker) const {
 
 void IdleBreak::catch_connections() {
     children_.count();
-    Gate& gate = trial_.gate;
+    const Gate& gate = trial_.gate;
     for (Worker& worker : trial_.pool.workers()) {
         if (!worker.child || worker.is_request || std::ranges::count(stand_ins_, &worker) > 0)
             continue;

@@ -191,7 +191,7 @@ private:
     /// Each change that is compared counts from the last request before it.
     void measure_delay(const TrialWrites& writes) {
         // A paused process holds its request or its locks for as long as redeliver chooses.
-        if (std::ranges::count(record_.events, Event::Kind::paused, &Event::kind) > 0) return;
+        if (std::ranges::count(record_.events, Event::Kind::resumed, &Event::kind) > 0) return;
         for (const Change& change : reference_->changes_of(writes)) {
             // A copy, or an update that changes nothing, comes after the work is done.
             std::size_t last = change.writes.front();

@@ -5,6 +5,7 @@
 
 #include "tester/checks/known.h"
 #include "tester/endings/questions.h"
+#include "tester/messages/cells.h"
 #include "tester/topology/case.h"
 #include "tests/tester/random_application.h"
 
@@ -211,6 +212,17 @@ TEST(Questions, ACellThatTheWorkLeavesAloneNeedsNoTellingName) {
     EXPECT_EQ(api.says(job("999", "NULL")), "DIFFERENT");
     EXPECT_EQ(Application([&](int) { return job("0", "paid"); }).says(job("0", "new")),
               "DIFFERENT");
+}
+
+TEST(Questions, ANewMemberOfAnEmptyJsonObjectIsAskedAboutLikeAColumn) {
+    const auto job = [](const char* json) {
+        Row row = {{"id", "a"}};
+        add_cell(row, "meta", json);
+        return Writes{insert("jobs", row)};
+    };
+    const Application api([&](int) { return job("{}"); });
+    EXPECT_EQ(api.says(job(R"({"rescues": 1})")), "jobs.meta.rescues counts attempts?");
+    EXPECT_EQ(api.says(job(R"({"cents": 999})")), "DIFFERENT");
 }
 
 TEST(Questions, AnswersAreReadAsPeopleWriteThemAndKeptInACase) {

@@ -139,6 +139,9 @@ class Api(BaseHTTPRequestHandler):
 if program in ("bookings", "counter", "password", "batch", "garbage"):
     threading.Thread(target=poll, daemon=True).start()
     ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Api).serve_forever()
+if "creates" in sys.argv:
+    with database() as db:
+        db.execute("create table if not exists payments (id text primary key)")
 if "threads" in sys.argv:
     threading.Thread(target=poll, daemon=True).start()
 consume(globals()[program])

@@ -84,6 +84,15 @@ class Workers(WithAnswers):
         self.gives(0, [], *self.payments("select cents from balance"), *worker("balance"))
         self.gives(1, ["TWICE"], *self.payments("select cents from balance"), *worker("balance", "wrong"))
 
+    def test_worker_may_create_the_table_of_its_effects(self):
+        options = self.payments()
+        subprocess.run(["psql", "--quiet", os.environ["PG"], "-c", "drop table payments"], check=True)
+        self.gives(0, ["3 effects"], *options, *worker("balance", "creates"))
+
+    def test_application_does_not_pass_an_order_that_it_has_not_tested(self):
+        options = ("--redis", "real", *only("killed-before"), *web("quantity"))
+        self.gives(2, ["the order that {k} asks for"], *options, "--message", "order=o-{n} account={k}")
+
     def test_long_job_works_or_names_the_option(self):
         self.gives(1, ["TAKEN"], "--first", *worker("long_job"))
         self.gives(64, ["raise --patience"], "--first", *worker("long_job", "threads"))

@@ -124,7 +124,8 @@ class Applications(WithLimits):
         self.run_test(set(), *options, *service("clock", "limit_service.py", "stands_by", "right"))
 
     def test_our_own_pause_is_no_delay(self):
-        self.run_test(set(), *only("paused"), "--within", "30s", *application("parks", "right"))
+        pauses = only("paused", "second-replica")
+        self.run_test(set(), *pauses, "--within", "30s", *application("parks", "right"))
 
     def test_silent_listener_makes_work_late(self):
         def late_at(*role):

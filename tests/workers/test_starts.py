@@ -126,7 +126,7 @@ class Time(WithReport):
     def test_interrupted_run_shows_its_progress_and_keeps_the_logs(self):
         process = self.begin(*web("housekeeping"), *REQUEST)
         self.assertRegex(
-            next(line for line in process.stdout if "idle watch" in line), r"\(\d+ of 122 minutes\)"
+            next(line for line in process.stdout if "idle watch" in line), r"\(\d+ of 122 minutes on the"
         )
         process.send_signal(signal.SIGTERM)
         self.expect_of(process, 143, "the last output of the services is in out/stopped")

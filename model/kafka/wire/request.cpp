@@ -64,11 +64,12 @@ Request parse_request(std::string_view frame) {
         const Versions served = request.api->versions;
         if (!served.contains(request.version)) {
             if (request.name() == "ApiVersions") return request;
-            throw ProtocolViolation(
-                "sends " + std::string(request.name()) + " version " +
-                std::to_string(request.version) + ", and versions " + std::to_string(served.first) +
-                " to " + std::to_string(served.last) +
-                " are served: let the client ask for the versions (ApiVersions), or upgrade it");
+            throw ProtocolViolation("sends " + std::string(request.name()) + " version " +
+                                    std::to_string(request.version) + ", and versions " +
+                                    std::to_string(served.first) + " to " +
+                                    std::to_string(served.last) +
+                                    " are served: upgrade the client, or remove a setting that "
+                                    "fixes its protocol version");
         }
         request.client_id = in.take(std::max<std::int64_t>(in.integer(2), 0));
         const Layout layout = request_layout(*request.api, request.version);

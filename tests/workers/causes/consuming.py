@@ -2,6 +2,7 @@
 
 import json
 import os
+import threading
 import uuid
 from urllib.request import Request, urlopen
 
@@ -17,6 +18,14 @@ class AckBeforeWork(Application):
         else:
             channel.basic_ack(tag)
             self.work(**message)
+
+
+class AnswerBeforeWork(Application):
+    def request(self, key):
+        if REPAIRED:
+            self.work(key)
+        else:
+            threading.Timer(1, self.work, [key]).start()
 
 
 class SwallowedError(Application):
@@ -54,6 +63,22 @@ class ChangingKey(Application):
         headers = {"Idempotency-Key": f"charge-{key}" if REPAIRED else str(uuid.uuid4())}
         body = json.dumps({"order": key}).encode()
         urlopen(Request(os.environ["REDELIVER_SERVICE_URL"] + "/charges", body, headers)).read()
+
+
+class ErrorAsFinal(Application):
+    extra_schema = "create table charges (key text primary key, status text)"
+
+    def work(self, key):
+        url = os.environ["REDELIVER_SERVICE_URL"] + "/charges"
+        with connect() as db:
+            db.execute("insert into charges values (%s, 'open') on conflict do nothing", [key])
+            try:
+                urlopen(Request(url, key.encode(), {"Idempotency-Key": key})).read()
+                db.execute("update charges set status = 'paid' where key = %s", [key])
+            except OSError:
+                if REPAIRED:
+                    raise
+                db.execute("update charges set status = 'declined' where key = %s", [key])
 
 
 class OlderEventWins(Application):
