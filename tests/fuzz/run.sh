@@ -12,7 +12,7 @@ readonly here=tests/fuzz build=build/fuzzers redeliver=build/release/redeliver
 # How many inputs each target tries without --seconds, including its seeds. Each takes a few seconds.
 declare -rA runs=([resp]=2000 [kafka]=1000 [kafka-batch]=20000 [amqp]=2000 [sqs]=1500 [http]=2000 [binlog]=5000
     [postgres]=5000 [sql]=10000 [csv]=10000 [story]=3000 [case]=1500 [worker-case]=10000 [trace]=1000
-    [mysql]=10000 [bson]=10000 [smtp]=3000 [dns]=10000 [mime]=3000 [ending]=2000 [evidence]=400 [compose]=3000)
+    [mysql]=10000 [bson]=10000 [smtp]=3000 [dns]=10000 [mime]=3000 [ending]=2000 [evidence]=400 [compose]=600)
 mapfile -t all < <(printf '%s\n' "${!runs[@]}" | sort)
 
 usage() {

@@ -289,7 +289,12 @@ class RealTable(unittest.TestCase):
         releases = {part.name for part in self.table.parts if part.release}
         unit_tests = {part.name for part in self.table.parts if part.suite == "tests"}
         for name, parts in {
-            "tester/compose/container.cpp": {"workers/manual", "tests/short-tester"},
+            "tester/compose/container.cpp": {
+                "workers/manual",
+                "workers/compose",
+                "tests/short-tester",
+                "fuzzers/short",
+            },
             "tests/workers/race_service.py": {
                 "workers/races",
                 "workers/short-applications",
