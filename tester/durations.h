@@ -55,6 +55,8 @@ inline constexpr std::chrono::microseconds poll_cost = 200us;
 /// Time stands still for this long while a real server works, or the --effects command. Then it
 /// keeps pace with the machine's, because either may wait for a lock of a sleeping worker.
 inline constexpr Milliseconds server_standstill = 100ms;
+/// A jump waits for at most this long for the polls that the last one has made due.
+inline constexpr Milliseconds round_of_polls = 250ms;
 inline constexpr Milliseconds count_standstill = 1s;
 /// Outside jumps, time moves by at most this much, so that a broker's heartbeats are in time.
 inline constexpr Milliseconds longest_step = 250ms;

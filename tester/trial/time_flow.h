@@ -22,6 +22,8 @@ public:
     std::chrono::microseconds poll_timeout();
     /// Whether the next step or decision may come. It always may while time runs by itself.
     bool is_at_rest();
+    /// False once the real servers have worked without a break for so long that it may be a wait.
+    bool awaits_real_server();
     /// Sets `is_awake` of each worker, unless that has been done since the last poll. While time
     /// stands still, it stops at the first sign that it must go on standing.
     void look();
@@ -43,7 +45,6 @@ private:
     };
 
     bool is_probably_busy();
-    bool awaits_real_server();
     void look_at(Program& program, ClientId client, bool is_ready);
     bool has_reply_due(const Worker& worker);
     bool is_real_server_working();

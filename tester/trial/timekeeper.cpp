@@ -146,6 +146,14 @@ bool Timekeeper::may_be_computing(const Worker& worker, const Wakefulness& awake
     return false;
 }
 
+/// A poll has a timeout too, which a jump would fire while a real server works on it. The limit is
+/// for a loop that sleeps in the server, and so always has a poll in flight.
+bool Timekeeper::awaits_polls() {
+    if (!flow_.awaits_real_server()) return false;
+    if (!awaits_polls_since_) awaits_polls_since_ = real_now();
+    return real_now() - *awaits_polls_since_ < timing::round_of_polls;
+}
+
 bool Timekeeper::are_all_asleep() {
     std::vector<Worker>& workers = trial_.pool.workers();
     const Elapsed waited =
@@ -172,7 +180,7 @@ bool Timekeeper::are_all_asleep() {
         if (!may_jump_past(worker, awake, trial_.calibration)) return false;
     }
     if (std::ranges::none_of(workers, &Worker::is_spinning) &&
-        std::ranges::any_of(trial_.servers.all(), &model::Server::owes_reply))
+        (std::ranges::any_of(trial_.servers.all(), &model::Server::owes_reply) || awaits_polls()))
         return false;
     for (const Worker& worker : workers) repeats_when_asleep_[worker.client] = worker.repeats;
     return true;
@@ -257,6 +265,7 @@ void Timekeeper::jump_all_clocks(const Jump& jump) {
 
     timeline_.log_jump(jump.length);
     are_asleep_ = false;
+    awaits_polls_since_.reset();
     ++progress.jumps;
     ++progress.jumps_in_pause;
     progress.last_excess = jump.excess;

@@ -36,6 +36,7 @@ public:
 
 private:
     bool may_be_computing(const Worker& worker, const Wakefulness& awake, std::int64_t polls);
+    bool awaits_polls();
     bool are_all_asleep();
     std::vector<LongTimer> long_timers() const;
     void skip_on_servers(Milliseconds time);
@@ -54,6 +55,8 @@ private:
     Moment ticked_{};
     /// Whether all workers have been seen to sleep since the last poll.
     bool are_asleep_ = false;
+    /// In real time, and since the last jump.
+    std::optional<Moment> awaits_polls_since_;
     std::map<ClientId, std::uint32_t> repeats_when_asleep_;
 };
 

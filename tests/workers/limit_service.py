@@ -1,5 +1,6 @@
 """Services for test_limits.py that work off a table in PostgreSQL: limit_service.py ROLE [right]"""
 
+import asyncio
 import contextlib
 import multiprocessing
 import os
@@ -101,7 +102,26 @@ def stand_by():
             database.execute("insert into reports (title) values ('sales')")
 
 
+async def poll_with_timeout():
+    database = await psycopg.AsyncConnection.connect(autocommit=True)
+    while True:
+        try:
+            await asyncio.wait_for(database.execute("select count(*) from generate_series(1, 100000)"), 5)
+        except TimeoutError:
+            print("the poll has timed out", flush=True)
+        await asyncio.sleep(30)
+
+
+def renew_lease():
+    with connect() as database:
+        while True:
+            database.execute("insert into leader values (now())")
+            time.sleep(600)
+
+
 ROLES = {
+    "times_out": lambda: asyncio.run(poll_with_timeout()),
+    "renews": renew_lease,
     "stands_by": stand_by,
     "parks": lambda: poll(None if IS_RIGHT else 30),
     "deletes": lambda: poll(30),
