@@ -1,12 +1,29 @@
 #include "tester/trial/ledger.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "tester/effects/other_writes.h"
 #include "tester/trial/shared_publisher.h"
 
 namespace redeliver::tester {
+
+std::optional<std::string> last_resumed_with(std::uint32_t message,
+                                             const std::vector<Event>& events) {
+    std::set<std::string> holders;
+    std::optional<std::string> resumed;
+    for (const Event& event : events) {
+        if (event.who.empty() || event.kind == Event::Kind::took_effect) continue;
+        if (event.message == message) {
+            holders.insert(event.who);
+            resumed.reset();
+        } else if (event.kind == Event::Kind::resumed && holders.contains(event.who)) {
+            resumed = event.who;
+        }
+    }
+    return resumed;
+}
 
 std::vector<Location> lasting(const Locations& locations, std::uint32_t message) {
     const auto found = locations.find(message);
@@ -245,6 +262,7 @@ void Ledger::log_new_effects(const Effects& before) {
         };
         const auto last = std::find_if(record.events.rbegin(), record.events.rend(), is_by_worker);
         const std::string who = last == record.events.rend() ? "" : last->who;
+        const std::optional<std::string> resumed = last_resumed_with(message, record.events);
         // The effect came after the last count, and not before the step that led to it.
         const auto earliest =
             last == record.events.rend() ? counted_at_ : std::max(counted_at_, last->at);
@@ -255,7 +273,8 @@ void Ledger::log_new_effects(const Effects& before) {
         if (!before.contains(message) || before.at(message) == 0)
             timeline_.log(Event::Kind::took_effect, who, message, "takes effect");
         if (record.effects.at(message) > 1)
-            timeline_.log(Event::Kind::took_effect, who, message, "takes effect again");
+            timeline_.log(Event::Kind::took_effect, resumed.value_or(who), message,
+                          "takes effect again");
     }
 }
 

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -96,5 +97,9 @@ private:
 
 /// The locations of a message that only a request can change, and that still matter.
 std::vector<Location> lasting(const Locations& locations, std::uint32_t message);
+/// The worker that has resumed with this message since the message's last step. It needs no further
+/// step to process it.
+std::optional<std::string> last_resumed_with(std::uint32_t message,
+                                             const std::vector<Event>& events);
 
 }  // namespace redeliver::tester

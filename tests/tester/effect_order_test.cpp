@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "tester/effects/effects.h"
+#include "tester/trial/ledger.h"
 
 namespace redeliver::tester {
 namespace effect_order_test {
@@ -81,6 +82,17 @@ TEST(EffectOrder, IsNotToBeSeenInCountersAndSets) {
     ASSERT_EQ(tallies.size(), 2u);
     EXPECT_EQ(tallies.at({EffectPlace::Kind::counter, "paid:{}"}).effects, (Effects{{1, 2}}));
     for (const auto& [name, tally] : tallies) EXPECT_EQ(tally.order, std::nullopt) << text(name);
+}
+
+TEST(RepeatedEffect, BelongsToTheWorkerThatResumesWithTheMessage) {
+    using Kind = Event::Kind;
+    std::vector<Event> events = {{.kind = Kind::paused, .who = "worker-1", .message = 1},
+                                 {.kind = Kind::acknowledged, .who = "worker-2", .message = 1},
+                                 {.kind = Kind::resumed, .who = "worker-1"}};
+    EXPECT_EQ(last_resumed_with(1, events), "worker-1");
+    EXPECT_EQ(last_resumed_with(2, events), std::nullopt);
+    events.push_back({.kind = Kind::delivered, .who = "worker-2", .message = 1});
+    EXPECT_EQ(last_resumed_with(1, events), std::nullopt);
 }
 
 }  // namespace effect_order_test
