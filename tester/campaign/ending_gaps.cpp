@@ -16,7 +16,10 @@ std::vector<Gap> EndingEvaluator::gaps(const Baseline& baseline, const Usage& us
     GapList gaps;
     if (baseline.points.steps.empty())
         gaps.add(Kind::settlement, Weight::prevents_pass,
-                 "no service sends a request that redeliver sees, so no fault was injected");
+                 setup_.sqlite ? "the statements of SQLite get no faults, and the services take no "
+                                 "other step: run them on PostgreSQL or MySQL to test those"
+                               : "no service sends a request that redeliver sees, so no fault was "
+                                 "injected");
     for (const auto& [is_given, server] : {std::pair(setup_.postgres.has_value(), "PostgreSQL"),
                                            std::pair(setup_.mysql.has_value(), "MySQL"),
                                            std::pair(setup_.mongodb.has_value(), "MongoDB")})
@@ -31,7 +34,7 @@ std::vector<Gap> EndingEvaluator::gaps(const Baseline& baseline, const Usage& us
             std::ranges::count(seen().steps, service.name, &Step::service) == 0)
             idle.insert(service.name);
     gaps.list(Kind::inputs, Weight::limits_result, idle,
-              "services that take no step and get no call");
+              "services that take no step and get no call in the baseline");
     const auto& result = baseline.points.application;
     const bool has_schedule = result && (setup_.is_scheduled || !result->recurring.empty());
     if (!has_schedule)

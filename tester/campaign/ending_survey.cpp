@@ -202,9 +202,11 @@ void EndingEvaluator::add_overlaps(FlowOperation& operation, FlowSurvey& survey)
     }
     // The key makes an identical copy harmless, and a second customer has rows of its own.
     const FlowRequest own = operation.requests.at(0);
-    if (operation.is_idempotent && !tables.empty() && context_.topology.has_open_ends &&
-        !host_.must_repeat() && shares_row(operation, own))
+    if (!operation.is_idempotent || tables.empty() || host_.must_repeat()) return;
+    if (context_.topology.has_open_ends && shares_row(operation, own))
         operation.requests.push_back(own);
+    else
+        survey.apart.insert(fmt::format("{0} with a new key during {0}", operation.label));
 }
 
 /// It changes nothing until it has succeeded, so that it can be repeated.

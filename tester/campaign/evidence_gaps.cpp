@@ -61,6 +61,11 @@ void list_overlaps(const Evidence& evidence, const Setup& setup, GapList& gaps) 
                  setup.compares_data()
                      ? "overlaps with different keys (put {key} into --request)"
                      : "overlaps with different keys, because an option names the effects");
+    // Each key gets its own --prepare, and the same key may make a copy harmless.
+    if (!is_reached.empty() && setup.prepare && setup.has_keyed_request())
+        gaps.add(Gap::Kind::faults, GapWeight::listed,
+                 "overlaps of two different requests after one --prepare, such as two transfers "
+                 "from one account (use --flow)");
 }
 
 void list_uncompared(const Reference& reference, const ApplicationFacts& facts, const Setup& setup,
@@ -154,6 +159,13 @@ std::vector<Gap> evidence_gaps(const Evidence& evidence, const Setup& setup) {
         gaps.add(Gap::Kind::faults, GapWeight::listed,
                  "a late timer that the next request cancels, in trials that have ended early (use "
                  "--exhaustive)");
+    const auto has_pause = [](const Observation& trial) {
+        return std::ranges::count(trial.record.events, Event::Kind::resumed, &Event::kind) > 0;
+    };
+    if (setup.within && std::ranges::any_of(evidence.trials(), has_pause))
+        gaps.add(Gap::Kind::faults, GapWeight::limits_result,
+                 "--within in trials that pause a process or hold a request, and so how soon a "
+                 "replica takes over");
     const References references(evidence, setup);
     if (const References::Pointer reference = references.baseline())
         list_uncompared(*reference, evidence.facts, setup, references.schedule().recurring, gaps);

@@ -79,7 +79,7 @@ std::vector<Gap> survey_gaps(const Result& whole, CampaignResult& campaign) {
     gaps.list(Kind::inputs, Weight::limits_result, untested[State::left_out],
               "operations that you have left out");
     gaps.list(Kind::inputs, Weight::limits_result, survey.unreached,
-              "queues, topics and consumers that no flow has reached");
+              "queues, topics and services in which no flow has caused a step");
     gaps.list(Kind::inputs, Weight::limits_result, untested[State::refused],
               "requests that never succeed in a flow");
     gaps.list(Kind::inputs, Weight::listed, survey.refused, "requests that fail in their flow");

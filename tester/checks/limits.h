@@ -7,7 +7,7 @@
 
 #include "tester/checks/checks.h"
 
-/// How long a program bears an outage or a slow call. Every program gives up at some point, so a
+/// How long a program survives an outage or a slow call. Every program gives up at some point, so a
 /// limit is no violation.
 namespace redeliver::tester {
 
@@ -16,9 +16,9 @@ struct Limit {
     std::string fault = {};
     /// `up to 15 minutes; then the row in outbox stays 'failed'`
     std::string text = {};
-    /// Nothing if the trial does not show for how long the program bears the fault.
+    /// Nothing if the trial does not show for how long the program survives the fault.
     std::optional<double> seconds = {};
-    /// False if the program has borne all that was tried.
+    /// False if the program has survived all that was tried.
     bool is_reached = false;
 };
 

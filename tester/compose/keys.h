@@ -5,8 +5,8 @@
 
 #include "tester/compose/document.h"
 
-/// Which keys of a compose file a draft may pass over in silence. Any key that is neither read nor
-/// known to be harmless is named, so a key of a later Compose is too.
+/// Which keys of a compose file a draft may ignore without a comment. Any key that is neither read
+/// nor known to be harmless is named, so a key of a later Compose is too.
 namespace redeliver::tester::compose {
 
 /// Such as `stop_signal` and `build.secrets`.

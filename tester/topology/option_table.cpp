@@ -212,8 +212,8 @@ const std::vector<OptionInfo>& option_table() {
          R"("mysql://user@localhost/database")", database_url(&Setup::mysql)},
         {"--mongodb", "URL", "mongodb", "the same for MongoDB", R"("mongodb://localhost/database")",
          database_url(&Setup::mongodb)},
-        {"--sqlite", "FILE", "sqlite", "the same for SQLite", R"("db.sqlite3")",
-         field(&Setup::sqlite, Type::text)},
+        {"--sqlite", "FILE", "sqlite", "the same for SQLite, whose statements get no faults",
+         R"("db.sqlite3")", field(&Setup::sqlite, Type::text)},
         {"--ignore", "TABLE[.COLUMN]", "ignore",
          "leave this out when the data is compared; * stands for any text; HOST:PORT dismisses a "
          "refused connection",

@@ -46,7 +46,7 @@ void LimitWatch::attend() {
     const std::vector<Event>& events = trial_.record.events;
     for (; seen_events_ < events.size(); ++seen_events_) look_at(events[seen_events_]);
     if (call_) {
-        // A client's timeout beyond the idle threshold is a limit, whoever has asked for the fault.
+        // A client's timeout beyond the idle threshold is a limit, also with --only slow.
         const auto threshold = trial_.calibration.longest_threshold;
         if (!fault.has_reacted &&
             elapsed().measured > threshold.value_or(trial_.setup.patience) + timing::margin)

@@ -39,6 +39,11 @@ class Essentials(WithApplication):
     def test_login_is_not_compared(self):
         self.finds(set(), *application("after_login", "killed-before"), "--prepare", request("login"))
 
+    def test_two_requests_after_one_login_are_listed_as_not_tested(self):
+        options = (*application("after_login", "requests-overlap"), "--prepare", request("login"))
+        output = self.begin("--json", *options).communicate()[0]
+        self.assertIn("two different requests after one --prepare", output)
+
 
 class Endings(WithApplication):
     def test_step_that_the_baselines_had_by_chance(self):

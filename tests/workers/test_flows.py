@@ -42,6 +42,11 @@ class Essentials(WithReview):
         self.gives(1, ["with a new key"], "--case", str(case))
         self.gives(0, [], *api(), *tips, "--all-steps")
 
+    def test_copy_that_cannot_get_a_new_key_is_listed(self):
+        put = ("--flow", flow("")[1] + f' && {POST}/orders/{{key}}/paid -X PUT -H "Authorization: $token"')
+        output = self.gives(0, [], *api(), *put, *only("requests-overlap"), "--json")
+        self.assertIn("PUT /orders/{id}/paid with a new key during", output)
+
     def test_flows_that_cannot_be_tested(self):
         self.gives(64, ["'pay' failed", "POST /x, got HTTP 401"], *api(), "--flow", f"pay: {POST}/x")
         self.gives(64, ["writes nothing"], *api(), "--flow", f"{POST}/ping")
@@ -52,7 +57,7 @@ class Flows(WithReview):
     def test_right_api_passes_with_one_start_for_the_baselines_of_each_operation(self):
         idle = ("--service", "idle: sleep 9999999")
         output = self.gives(
-            0, ["no flow has reached: the service idle"], *api(), *idle, *flow("", "/paid"), "--json"
+            0, ["no flow has caused a step: the service idle"], *api(), *idle, *flow("", "/paid"), "--json"
         )
         self.assertEqual(outcomes(output), {OPEN: "passed", PAY: "passed"})
         starts = json.loads(output[output.index("{\n") :])["service_starts"]

@@ -126,6 +126,18 @@ class Applications(WithLimits):
     def test_our_own_pause_is_no_delay(self):
         pauses = only("paused", "second-replica")
         self.run_test(set(), *pauses, "--within", "30s", *application("parks", "right"))
+        self.assertIn("--within in trials that pause a process", json.dumps(self.report))
+
+    def test_no_jump_fires_the_timeout_of_a_poll(self):
+        poller = service("poller", "limit_service.py", "times_out")
+        self.run_test(set(), *only("killed-before"), *application("parks", "right"), *poller)
+        self.assertNotIn("to try other jumps of the clock", json.dumps(self.report))
+
+    def test_lease_of_a_leader_is_listed_and_is_no_scheduled_work(self):
+        options = (*DATABASE[:-2], *JOB, *service("relay", "limit_service.py", "parks", "right"))
+        options += (*service("lease", "limit_service.py", "renews"), *only("killed-before", "deployment"))
+        self.run_test(set(), *options)
+        self.assertIn("are not compared (use --scheduled): leader", json.dumps(self.report))
 
     def test_silent_listener_makes_work_late(self):
         def late_at(*role):
