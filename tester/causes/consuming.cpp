@@ -95,10 +95,14 @@ bool is_answered_first(const Incident& it) {
     if (!result || result->is_scheduled || result->calls.empty() || !result->changes.empty() ||
         it.fault() == nullptr || it.has_failed_request() || !it.lacks_work())
         return false;
-    return std::ranges::all_of(it.baseline(), [](const Action* each) {
-        return !each->is(Action::Kind::fetch) &&
-               (each->traits.is_job || each->is(Action::Kind::read));
-    });
+    const auto is_read_or_later = [](const Action* each) {
+        return each->traits.is_job || each->is(Action::Kind::read);
+    };
+    // The job may go through a broker, if the request does not wait until it is there.
+    const Action* const fetch = first_of(it.baseline(), Action::Kind::fetch);
+    const Action* const usual = it.in_baseline(*it.fault());
+    return std::ranges::all_of(it.baseline(), is_read_or_later) &&
+           (fetch == nullptr || (usual != nullptr && usual->index < fetch->index));
 }
 
 MaybeMatch ack_before_work(const Incident& it) {
@@ -150,11 +154,8 @@ Actions after_error(const Incident& it) {
 }
 
 /// The step has failed, and nothing has sent it again.
-bool is_never_retried(const Incident& it) {
-    const bool is_harmed =
-        it.lacks_work() || (it.breaks(Promise::none_different) && it.repeated().empty());
-    if (!it.is_error() || !is_harmed || it.has_failed_request() || it.is_redelivered())
-        return false;
+bool is_sent_once(const Incident& it) {
+    if (!it.is_error() || it.is_redelivered()) return false;
     const Action& fault = *it.fault();
     const auto is_resent = [&](const Action& each) {
         return each.step == fault.step && each.was_resent;
@@ -170,15 +171,34 @@ bool is_never_retried(const Incident& it) {
            std::max<std::size_t>(1, those_of(it.baseline(), is_alike).size());
 }
 
+/// A request that fails leaves the retry to its caller.
+bool is_never_retried(const Incident& it) {
+    const bool is_harmed =
+        it.lacks_work() || (it.breaks(Promise::none_different) && it.repeated().empty());
+    return is_harmed && !it.has_failed_request() && is_sent_once(it);
+}
+
 bool differs_from_baseline(const Incident& it, const Action& action) {
     const Action* const usual = it.in_baseline(action);
     return usual == nullptr ||
            (action.verb() == "UPDATE" && usual->statement() != action.statement());
 }
 
+/// A job library's step that only follows an error. A process that fetches while its jobs run seems
+/// to send it in another attempt.
+bool reports_failure(const Incident& it) {
+    return first_of(it.trial(), [&](const Action& each) {
+               return each.index > it.fault()->index && each.is(Action::Kind::other) &&
+                      each.traits.changes_broker && each.event->who == it.fault()->event->who &&
+                      it.in_baseline(each) == nullptr;
+           }) != nullptr;
+}
+
 /// It goes on as in the baseline, so it has not noticed the error, or has only logged it.
 MaybeMatch swallowed_error(const Incident& it) {
-    if (!is_never_retried(it) || (!it.record().application && is_left_in_broker(it))) return {};
+    if (!is_never_retried(it) || (!it.record().application && is_left_in_broker(it)) ||
+        reports_failure(it))
+        return {};
     const Actions next = those_of(after_error(it), [](const Action& each) {
         return each.is_effect() || each.is(Action::Kind::ack) || each.is(Action::Kind::reject);
     });
@@ -207,6 +227,19 @@ MaybeMatch registry_outage(const Incident& it) {
                     it);
 }
 
+/// The UPDATE that stores a failure after a call has got no reply. If the request succeeds, only
+/// another statement than the baseline's shows that the service has noticed the error.
+const Action* record_of_failure(const Incident& it) {
+    const bool fails_after_success = it.has_failed_request() && it.has_fault({"answer lost"});
+    if (!(fails_after_success ? is_sent_once(it) : is_never_retried(it)) ||
+        !is_one_of(it.fault()->traits.server, {"HTTP", "SMTP"}))
+        return nullptr;
+    return first_of(after_error(it), [&](const Action& each) {
+        return each.verb() == "UPDATE" && it.has_wrong_rows(each) &&
+               (fails_after_success || differs_from_baseline(it, each));
+    });
+}
+
 MaybeMatch no_retry(const Incident& it) {
     if (is_never_retried(it))
         if (const Action* const reject = first_of(after_error(it), Action::Kind::reject))
@@ -216,14 +249,9 @@ MaybeMatch no_retry(const Incident& it) {
                             (it.is_error() || it.has_stopped()) && !is_attempted_again(it) &&
                             first_of(it.attempt(), Action::Kind::fetch) != nullptr,
                         it);
+    if (const Action* const write = record_of_failure(it)) return match_of({it.fault(), write});
     if (!is_never_retried(it)) return {};
-    const auto records_failure = [&](const Action& each) {
-        return each.verb() == "UPDATE" && differs_from_baseline(it, each) &&
-               it.has_wrong_rows(each);
-    };
-    if (const Action* const write = first_of(after_error(it), records_failure);
-        write != nullptr && is_one_of(it.fault()->traits.server, {"HTTP", "SMTP"}))
-        return match_of({it.fault(), write});
+    if (it.fault()->traits.is_job && reports_failure(it)) return match_of({it.fault()});
     if (first_of(it.attempt(), Action::Kind::fetch) == nullptr) return {};
     const auto gives_up = [](const Action& each) {
         return each.is(Action::Kind::ack) ||
@@ -448,39 +476,42 @@ CauseRows consuming_causes() {
         {.name = "no-retry",
          .title = "{service} gives up a job after its first delivery",
          .test = no_retry,
-         .repairs = {{"After a timeout or a broken connection, the call may have succeeded or not. "
-                      "Leave the work open, and send the call again with the same idempotency "
-                      "key. Record a failure only if the reply says that it is final.",
-                      [](const Incident&, const Match& match) {
-                          return match.steps.size() > 1 && match.steps.back()->verb() == "UPDATE";
-                      },
-                      "{service} takes an error at {0} as final, and records that with {1}"},
-                     {"Add interval to the job's Retry, such as interval=[10, 60, 600]. Without "
-                      "it, RQ makes all attempts at once. Such a job needs a worker with "
-                      "--with-scheduler.",
-                      [](const Incident& it, const Match& match) {
-                          return it.uses("RQ") && has_had_several_deliveries(it, match);
-                      }},
-                     {"Wait longer before each further attempt, so that the attempts together "
-                      "outlast an outage. If giving up is intended, store this with --accept.",
-                      has_had_several_deliveries,
-                      "{service} uses up the attempts of a job before the failure has passed"},
-                     {retry_in_celery, has_raised_in_celery},
-                     {retry_in_rq, [](const Incident& it, const Match&) { return it.uses("RQ"); }},
-                     {"Add the job with attempts and backoff, because BullMQ does not retry a job "
-                      "that has thrown.{caution}",
-                      [](const Incident& it, const Match&) { return it.uses("BullMQ"); }},
-                     {"{1} does not requeue the message. Requeue it after an error that can pass, "
-                      "and give up only after several attempts, into a dead-letter queue.{caution}",
-                      [](const Incident&, const Match& match) { return match.steps.size() > 1; }},
-                     {"Retry after an error that can pass, and set aside only records that can "
-                      "never succeed.{caution} If another program reads that topic, start it in "
-                      "the same command, or use --accept.",
-                      [](const Incident& it, const Match&) {
-                          return it.record().in_unread_topic.contains(it.breach().message);
-                      }},
-                     {"Retry after an error that can pass, and give up only after several "
-                      "attempts.{caution} If giving up is intended, store this with --accept."}},
+         .repairs =
+             {{"After a timeout or a broken connection, the call may have succeeded or not. "
+               "Leave the work open, and send the call again with the same idempotency "
+               "key. Record a failure only if the reply says that it is final.",
+               [](const Incident&, const Match& match) {
+                   return match.steps.size() > 1 && match.steps.back()->verb() == "UPDATE";
+               },
+               "{service} takes an error at {0} as final, and records that with {1}"},
+              {"Add interval to the job's Retry, such as interval=[10, 60, 600]. Without "
+               "it, RQ makes all attempts at once. Such a job needs a worker with "
+               "--with-scheduler.",
+               [](const Incident& it, const Match& match) {
+                   return it.uses("RQ") && has_had_several_deliveries(it, match);
+               }},
+              {"Wait longer before each further attempt, so that the attempts together "
+               "outlast an outage. If giving up is intended, store this with --accept.",
+               has_had_several_deliveries,
+               "{service} uses up the attempts of a job before the failure has passed"},
+              {retry_in_celery, has_raised_in_celery},
+              {retry_in_rq, [](const Incident& it, const Match&) { return it.uses("RQ"); }},
+              {"Add the job with attempts and backoff, because the library does not retry a job "
+               "that has thrown.{caution}",
+               [](const Incident& it, const Match&) {
+                   return it.uses("BullMQ") || it.uses("Bull");
+               }},
+              {"{1} does not requeue the message. Requeue it after an error that can pass, "
+               "and give up only after several attempts, into a dead-letter queue.{caution}",
+               [](const Incident&, const Match& match) { return match.steps.size() > 1; }},
+              {"Retry after an error that can pass, and set aside only records that can "
+               "never succeed.{caution} If another program reads that topic, start it in "
+               "the same command, or use --accept.",
+               [](const Incident& it, const Match&) {
+                   return it.record().in_unread_topic.contains(it.breach().message);
+               }},
+              {"Retry after an error that can pass, and give up only after several "
+               "attempts.{caution} If giving up is intended, store this with --accept."}},
          .lesson = "dead-letter"},
         {.name = "no-takeover",
          .title = "nobody takes over a job that {service} has taken and not finished",

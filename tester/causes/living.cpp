@@ -159,8 +159,9 @@ CauseRows living_causes() {
                "missing, and not only at start-up.",
                [](const Incident& it, const Match&) { return it.has_fault({"empty restart"}); }},
               {"The client must notice a connection that has gone silent, by heartbeats, a read "
-               "timeout or TCP keepalive, and then reconnect. If those are on, try the library's "
-               "latest version.",
+               "timeout or TCP keepalive, and then reconnect. If it reports an error, catch that "
+               "around "
+               "the consumer loop, and go on. Otherwise try the library's latest version.",
                [](const Incident& it, const Match&) {
                    return it.has_fault({"silent connection"});
                }},

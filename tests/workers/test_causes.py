@@ -37,6 +37,7 @@ APPLICATIONS = {
     "answer-before-work": Case("consuming", "api", "killed-before", cause="ack-before-work"),
     "swallowed-error": Case("consuming", "api worker", "request-lost"),
     "error-as-final": Case("consuming", "api worker", "answer-lost", cause="no-retry"),
+    "error-as-decline": Case("consuming", "api", "answer-lost", cause="no-retry"),
     "not-idempotent": Case("consuming", "api worker", "killed-before"),
     "key-before-work": Case("consuming", "api worker", "killed-before"),
     "changing-key": Case("consuming", "api worker", "killed-before", postgres=False),

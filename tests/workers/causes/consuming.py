@@ -1,5 +1,6 @@
 """Bugs in how a RabbitMQ consumer handles a message."""
 
+import contextlib
 import json
 import os
 import threading
@@ -79,6 +80,32 @@ class ErrorAsFinal(Application):
                 if REPAIRED:
                     raise
                 db.execute("update charges set status = 'declined' where key = %s", [key])
+
+
+class ErrorAsDecline(ErrorAsFinal):
+    """The request itself calls, and fails. One statement stores either result."""
+
+    def request(self, key):
+        while True:
+            with contextlib.suppress(OSError, psycopg.Error):
+                status = self.charge(key)
+                break
+        if status != "paid":
+            raise RuntimeError(status)
+
+    def charge(self, key):
+        url = os.environ["REDELIVER_SERVICE_URL"] + "/charges"
+        with connect() as db:
+            db.execute("insert into charges values (%s, 'open') on conflict do nothing", [key])
+            try:
+                urlopen(Request(url, key.encode(), {"Idempotency-Key": key})).read()
+                status = "paid"
+            except OSError:
+                if REPAIRED:
+                    raise
+                status = "declined"
+            db.execute("update charges set status = %s where key = %s", [status, key])
+        return status
 
 
 class OlderEventWins(Application):
