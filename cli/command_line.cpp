@@ -11,6 +11,7 @@
 #include "cli/arguments.h"
 #include "cli/errors.h"
 #include "cli/flow_merge.h"
+#include "cli/help.h"
 #include "cli/help_page.h"
 #include "cli/interruption.h"
 #include "cli/output.h"
@@ -86,8 +87,13 @@ struct CarryOut {
         return ExitCode::as_expected;
     }
     ExitCode operator()(const HelpWanted& wanted) const {
-        streams.out.print(wanted.command ? help_page(wanted.program, *wanted.command, streams.look)
-                                         : help_page(wanted.program, streams.look));
+        if (!wanted.command)
+            streams.out.print(help_page(wanted.program, streams.look));
+        else if (wanted.command->name == "test" && !wanted.is_verbose)
+            streams.out.print(
+                short_help_page(wanted.program, *wanted.command, help::short_test, streams.look));
+        else
+            streams.out.print(help_page(wanted.program, *wanted.command, streams.look));
         return ExitCode::as_expected;
     }
     ExitCode operator()(const TextWanted& wanted) const {

@@ -3,17 +3,13 @@
 namespace redeliver::cli::help {
 
 const std::string_view program =
-    "redeliver tests whether queue workers lose a message, or process it twice, under faults.\n"
-    "It tests your real worker, or simulates whole systems with brokers, workers and databases.\n"
+    "redeliver checks whether a message is lost, or processed twice, under faults.\n"
+    "It simulates whole systems with brokers, workers and databases, or tests your real worker.\n"
     "\n"
     "A story is a scenario file, a trial is one simulation of it, and a promise is a property\n"
     "that must hold. The same story and seed always give the same trial.";
 
 const std::string_view after_program = R"(Begin with:
-  redeliver test -- python3 worker.py
-      inject faults into your own worker
-  redeliver course --out course
-      write the course on at-least-once delivery, course/index.html
   redeliver list
       list the included systems and their stories
   redeliver run
@@ -38,6 +34,10 @@ const std::string_view after_program = R"(Begin with:
       compare the values of a setting
   redeliver merge shards
       combine a search that 'run' or 'explore' split over machines with --shard I/N --out shards
+  redeliver course --out course
+      write the course on at-least-once delivery, course/index.html
+  redeliver test -- python3 worker.py
+      inject faults into your own worker
   redeliver serve --port 6380
       run the broker for a real client: redis-cli -p 6380 XADD chat '*' user ada
 
@@ -388,6 +388,48 @@ Exit codes: 0 every planned fault fired and nothing broke; 1 a violation was con
 2 inconclusive, because something essential was not tested; 64 the command cannot be tested.
 
 The manual is docs/reference/workers.md, and docs/tutorials/first-worker.md is a tutorial.)";
+
+const std::string_view short_test =
+    R"(Kills, pauses and disconnects your unchanged code at every step of its protocol,
+and checks that no message or request is lost or processed twice.
+
+A worker finds its broker in REDIS_URL, KAFKA_BROKERS, AMQP_URL or QUEUE_URL:
+  --broker NAME           redis, kafka, rabbitmq or sqs; only sqs needs this
+  --message FIELDS        a message; {n} is its number (default order=o-{n})
+  --publish COMMAND       enqueue {keys} with your own queue library
+  --effects COMMAND       a command or query that lists the keys of done work
+  --effects-output REGEX  a line that the worker prints when its work is done
+  --postgres URL          the workers' PostgreSQL on this machine
+
+An application runs in a sandbox, and its data is compared after each fault:
+  --procfile FILE         its services
+  --flow COMMAND          a script that uses it over HTTP; {key} is a new word
+  --request COMMAND       one command that gives it work, in place of a flow
+  --postgres empty        a new database; also --mysql and --mongodb
+  --set-up COMMAND        run once before the services, such as migrations
+  --host NAME:PORT        answer for an outside host, such as a payment API
+  --ignore TABLE          leave a table or a column out of the comparison
+
+The run:
+  --first                 stop at the first finding
+  --seconds N             stop after this long
+  --only KIND             inject only this kind of fault
+  --accept FILE           findings and answers that you accept
+  --case FILE             replay one trial, step by step
+  --json                  print one JSON document
+
+Examples:
+  redeliver test --effects-output '^charged' -- python3 worker.py
+  redeliver test --procfile Procfile --postgres empty --flow 'sh buy.sh {key}'
+  redeliver test worker.json
+
+FILE holds the same options. 'redeliver init worker' writes one, and drafts it
+from a compose file if the folder has one.
+
+Exit codes: 0 passed, 1 failed, 2 inconclusive, 64 cannot be tested.
+
+Run 'redeliver test --help --verbose' for all options and kinds of fault.
+docs/tutorials/first-worker.md and first-application.md are tutorials.)";
 
 const std::string_view after_completion =
     R"text(Tab then completes commands, options, files, and the names of stories, settings and faults. The

@@ -23,6 +23,8 @@ extern const std::string_view after_report;
 extern const std::string_view after_bench;
 extern const std::string_view after_serve;
 extern const std::string_view after_test;
+/// It fits on two screens of 24 lines and 80 columns.
+extern const std::string_view short_test;
 /// `{0}` stands for the name of the program.
 extern const std::string_view after_completion;
 

@@ -125,4 +125,10 @@ std::string help_page(const ProgramInfo& program, const CommandInfo& command,
            grouped_entries(entries, column, look) + details_below(command.details, look);
 }
 
+std::string short_help_page(const ProgramInfo& program, const CommandInfo& command,
+                            std::string_view text, const reports::Look& look) {
+    return rewrapped(command.summary, look) + usage_lines(usages_of(program, command)) +
+           details_below(std::string(text), look);
+}
+
 }  // namespace redeliver::cli

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "cli/command_info.h"
 #include "reports/text/look.h"
@@ -11,5 +12,8 @@ namespace redeliver::cli {
 std::string help_page(const ProgramInfo& program, const reports::Look& look);
 std::string help_page(const ProgramInfo& program, const CommandInfo& command,
                       const reports::Look& look);
+/// For a command with too many options: `text` takes the place of them and of its details.
+std::string short_help_page(const ProgramInfo& program, const CommandInfo& command,
+                            std::string_view text, const reports::Look& look);
 
 }  // namespace redeliver::cli

@@ -21,12 +21,17 @@ std::string searchable(std::string_view text) {
 
 /// How the stories may write a word. Each spelling is the start of a word or of a phrase.
 std::vector<std::string> spellings_of(const std::string& word) {
+    static const std::vector<std::string> pending_list = {
+        "pending list", "pending entr", "stays pending", "drops pending", "spares pending",
+        "xpending",     "xautoclaim",   "xclaim",        "xack",          "idle threshold"};
     // By the start of the word. The stem `order` would find every story about a shop.
     static const std::vector<std::pair<std::string_view, std::vector<std::string>>> synonyms = {
         {"ordering",
          {"ordering", "in order ", "out of order", "reorder", "overtak", "keep order ",
           "keeps order ", "key order ", "session order ", "their order ", "order breaks"}},
         {"dlq", {"dlq", "dead letter"}},
+        {"xpending", pending_list},
+        {"pel", pending_list},
         {"retry", {"retry", "retrie"}},
         {"retries", {"retry", "retrie"}},
         {"loss", {"loss", "lost", "lose"}},

@@ -179,13 +179,14 @@ ProgramInfo ProgramSyntax::info() const {
 }
 
 std::optional<HelpWanted> ProgramSyntax::parse(std::vector<std::string> words) {
+    const bool is_verbose = std::ranges::count(words, "--verbose") > 0;
     std::ranges::reverse(words);  // As CLI11 wants them.
     try {
         program_->parse(std::move(words));
     } catch (const CLI::CallForHelp&) {
         const auto used = program_->get_subcommands();
         if (used.empty()) return HelpWanted{info()};
-        return HelpWanted{info(), command_info(*used.front())};
+        return HelpWanted{info(), command_info(*used.front()), is_verbose};
     } catch (const CLI::ParseError& error) {
         refuse(*program_, error);
     }

@@ -69,6 +69,7 @@ private:
 struct HelpWanted {
     ProgramInfo program;
     std::optional<CommandInfo> command = {};
+    bool is_verbose = false;
 };
 
 /// All commands of a program.

@@ -38,17 +38,31 @@ TEST(Help, OfEachCommandExplainsItsOptions) {
     EXPECT_EQ(run_program({.arguments = {"version", "--help"}}).exit_code, 0);
 }
 
-TEST(Help, GroupsTheCommandsAndStartsWithTest) {
+TEST(Help, GroupsTheCommandsAndStartsWithTheSimulator) {
     EXPECT_THAT(run_program({.arguments = {"--help"}}).out,
-                AllOf(HasSubstr("...\n\nTest real workers and applications:\n  test  "),
+                AllOf(HasSubstr("...\n\nSimulate a design:\n  list  "),
+                      HasSubstr("\nTest real workers and applications:\n  test  "),
                       HasSubstr("\nLearn and teach:\n  lesson  ")));
 }
 
 TEST(Help, OfTestShowsTheWorkersCommandAndGroupsItsOptions) {
-    EXPECT_THAT(run_program({.arguments = {"test", "--help"}}).out,
+    EXPECT_THAT(run_program({.arguments = {"test", "--help", "--verbose"}}).out,
                 AllOf(HasSubstr("Usage: redeliver test [OPTION]... [FILE] [-- COMMAND...]\n"),
                       HasSubstr("\nFaults:\n  --only KIND  "), HasSubstr("needs --random"),
                       testing::Not(HasSubstr("Excludes"))));
+}
+
+TEST(Help, OfTestFitsOnTwoScreensAndNamesOnlyRealOptions) {
+    const std::string text =
+        run_program({.arguments = {"test", "--help"}, .environment = {"COLUMNS=80"}}).out;
+    EXPECT_LE(std::ranges::count(text, '\n'), 48);
+    EXPECT_THAT(text, HasSubstr("redeliver test --help --verbose"));
+    const std::string all = run_program({.arguments = {"test", "--verbose", "--help"}}).out;
+    std::istringstream words(text);
+    for (std::string word; words >> word;)
+        if (word.starts_with("--") && word != "--") {
+            EXPECT_THAT(all, HasSubstr(" " + word + " "));
+        }
 }
 
 TEST(Help, WrapsAllButCommandsAndLosesNoWord) {

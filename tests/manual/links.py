@@ -46,7 +46,7 @@ def wrong_options(every: list[Page], program: Path) -> list[str]:
     """Options that neither the program nor a script of the repository explains."""
 
     def answer(*arguments: str) -> str:
-        command = [str(program), *arguments, "--help"]
+        command = [str(program), *arguments, "--help", "--verbose"]
         return subprocess.run(command, capture_output=True, text=True, check=True).stdout
 
     commands = re.findall(r"^  ([a-z]+)  ", answer(), re.MULTILINE)

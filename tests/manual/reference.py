@@ -74,10 +74,12 @@ def options(group: str) -> list[tuple[str, str]]:
 
 
 def options_page(program: Path) -> str:
-    parts = ["`redeliver COMMAND --help` prints the same options, with the notes that *see below* refers to."]
+    parts = [
+        "`redeliver COMMAND --help --verbose` prints the same options, with the notes that *see below* refers to."
+    ]
     for name, summary in commands(program).items():
         parts += [f"## {name}", f"{summary[0].upper()}{summary[1:]}."]
-        for group in printed(program, name, "--help").split("\n\n"):
+        for group in printed(program, name, "--help", "--verbose").split("\n\n"):
             heading = group.partition(":\n")[0]
             if rows := options(group):
                 parts += [] if heading == "Options" else [f"### {heading}"]

@@ -53,7 +53,7 @@ class ShellFiles(ProgramTest):
         for command in commands:
             with self.subTest(command):
                 self.assertIn(f"{NAME}-{command}(1)", self.page(NAME))
-                table = self.call(0, command, "--help")
+                table = self.call(0, command, "--help", "--verbose")
                 options = set(re.findall(r"^  (?:-h, )?(--[\w-]+)", table, re.MULTILINE))
                 page = self.page(f"{NAME}-{command}")
                 entries = re.findall(r"^\.TP\n(?:-h, )?(--[\w-]+)", page, re.MULTILINE)
