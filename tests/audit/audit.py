@@ -152,7 +152,7 @@ def row(hole: dict, result: dict) -> list:
         f"**{hole['title']}.** {hole['hole']}",
         f"{hole['mended']} {set_words(hole['repair'])}",
         f"{broke}, with {set_words(hole['without'])}",
-        f"[{hole['name']}](../tests/cases/audit-{hole['name']}.json)",
+        f"[{hole['name']}](../cases/audit-{hole['name']}.json)",
     ]
 
 

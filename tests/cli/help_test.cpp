@@ -134,6 +134,13 @@ TEST(List, FindsOrderingButNotTheOrdersOfAShop) {
                       HasSubstr("shards-keep-order  "), testing::Not(HasSubstr("six-orders"))));
 }
 
+TEST(List, FindsThePendingListAndFullBrokersByTheirUsualWords) {
+    for (const auto& [words, story] : {std::pair("PEL", "pruner-drops-pending  "),
+                                       {"RabbitMQ blocked publishers", "backlog-grows  "},
+                                       {"Redis memory never trimmed", "stream-grows  "}})
+        EXPECT_THAT(run_program({.arguments = {"list", words}}).out, HasSubstr(story));
+}
+
 TEST(List, SearchesASystemForWordsWithOrWithoutQuotes) {
     const std::string out = run_program({.arguments = {"list", "chat", "dead", "letter"}}).out;
     EXPECT_THAT(out, AllOf(HasSubstr("poison-to-dead-letter  "),

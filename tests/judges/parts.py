@@ -106,6 +106,7 @@ class Files:
                 # Otherwise a new file in one subfolder would make the parts of all others stale.
                 if not pattern.endswith("CMakeLists.txt"):
                     found = {path for path in found if not SOURCE_LIST.match(path)}
+                found = {path for path in found if not path.endswith("/README.md")}
             # Otherwise a renamed folder would silently drop out of the hash.
             if not found:
                 raise TableError(f"'{pattern}' matches no file")

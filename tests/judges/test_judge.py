@@ -179,6 +179,7 @@ class Driver(unittest.TestCase):
             ("src/x/wire/a.txt", "second", "a/one a/three b/one b/two"),
             ("src/x/core/new.txt", "", "b/one b/two"),
             ("src/x/CMakeLists.txt", "", everything),
+            ("src/x/README.md", "", everything),
             ("page.md", PAGE.format("other title", "numbers"), everything),
             ("page.md", PAGE.format("other title", "other numbers"), "a/one a/three b/one b/two"),
             (TABLE, SMALL_TABLE.replace("step b/two", "step b/two more"), "a/one a/two a/three b/one"),
