@@ -242,7 +242,7 @@ std::string why_no_source(const tester::Finding& finding) {
     if (!*finding.has_stacks)
         return fmt::format(
             "no source lines, because {} gave no call stacks: redeliver reads only those of Python "
-            "3.9+, Node 18.18+, Ruby and the JVM",
+            "3.9+, Node 18.18+, Ruby and the JVM, and none of a native client's own threads",
             service.empty() ? "the worker" : service);
     return "no source lines, because the call stacks do not show which line sent these steps";
 }

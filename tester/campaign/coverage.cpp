@@ -213,6 +213,18 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     if (setup.within && !usage.has_worker_clock)
         gaps.push_back({Gap::Kind::faults,
                         "--within cannot be checked, because the workers run in real time", true});
+    if (setup.within && setup.is_kafka())
+        gaps.push_back(
+            {.kind = Gap::Kind::faults,
+             .text = "the part of a delay that is session.timeout.ms, because the session of a "
+                     "killed or paused worker ends at once",
+             .limits_result = true});
+    if (setup.poison && !setup.is_kafka())
+        gaps.push_back({.kind = Gap::Kind::effects,
+                        .text =
+                            "whether the poison message is dropped without a dead letter, which is "
+                            "checked only on Kafka",
+                        .limits_result = true});
     for (const std::string& place : usage.unchecked_effects)
         gaps.push_back({Gap::Kind::effects, place});
     list_choices_by_name(usage, gaps);

@@ -66,6 +66,10 @@ class Verdicts(WithKafka):
         for fault in ("expelled", "slow", "paused"):
             self.gives(1, ["TWICE"], *ONE, "--first", "--only", fault, *consumer("no_key"))
 
+    def test_deadline_does_not_cover_the_session_timeout(self):
+        options = ("--within", "10m", *ONE, *KILLED_AFTER)
+        self.gives(0, ["the part of a delay that is session.timeout.ms"], *options, *consumer("right"))
+
     def test_work_that_no_request_shows(self):
         self.gives(0, ["passed"], *ONE, *FAILED, *consumer("waits_unseen", "session.timeout.ms=6000"))
 

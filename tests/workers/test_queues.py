@@ -83,7 +83,8 @@ class RabbitMq(WithQueues):
         self.gives(1, texts, *ONE, "--first", "--only", "cancelled", *on_rabbitmq("ignores_cancel"))
 
     def test_poison(self):
-        self.gives(0, ["passed"], *ONE, *POISON, *KILLED_BEFORE, *on_rabbitmq("right"))
+        texts = ["passed", "whether the poison message is dropped"]
+        self.gives(0, texts, *ONE, *POISON, *KILLED_BEFORE, *on_rabbitmq("right"))
         self.gives(
             1, ["STUCK", "this poison message"], *ONE, *POISON, *KILLED_BEFORE, *on_rabbitmq("requeues")
         )
