@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -21,6 +23,8 @@ using scenarios::TrialResult;
 
 /// A lesson's trials are shown step by step, and each goes into the page.
 constexpr std::uint64_t most_lesson_messages = 20;
+/// So many crash points fit side by side on a projector.
+constexpr std::size_t most_crashes_in_a_row = 10;
 
 class LessonRun {
 public:
@@ -129,11 +133,25 @@ private:
                 const std::size_t trial = add(base.scenario(), {base.messages(), {point.after}});
                 if (last_.inert_faults.empty()) form.crashes.push_back({std::move(point), trial});
             }
+            if (form.crashes.size() > most_crashes_in_a_row) drop_repeats(form.crashes);
             if (form.crashes.empty() && result_.forms.empty())
                 contradict(fmt::format("no node whose name starts with '{}' has a step to crash at",
                                        *lesson_.crash));
         }
         result_.forms.push_back(std::move(form));
+    }
+
+    /// A message that is retried passes the same steps again. Such a step stays only if a crash
+    /// there ends in a different way.
+    void drop_repeats(std::vector<LessonTrials::Crash>& crashes) const {
+        std::set<std::tuple<std::string, Fate, std::vector<std::string>>> seen;
+        std::erase_if(crashes, [&](const LessonTrials::Crash& crash) {
+            const LessonTrial& trial = result_.trials[crash.trial];
+            std::vector<std::string> violated;
+            violated.reserve(trial.violations.size());
+            for (const auto& violation : trial.violations) violated.push_back(violation.promise);
+            return !seen.emplace(crash.point.operation, trial.fate, std::move(violated)).second;
+        });
     }
 
     void check_wrong_form() {

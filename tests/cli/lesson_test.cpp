@@ -98,6 +98,14 @@ TEST_F(Lessons, EachPartFitsOnOneScreen) {
     EXPECT_GE(count, 24);
 }
 
+TEST_F(Lessons, ListARetriedStepOnceIfItsCrashesEndAlike) {
+    const std::string out = run({"lesson", "dead-letter"}).out;
+    const std::size_t first = out.find("crash after SELECT run");
+    ASSERT_NE(first, std::string::npos);
+    EXPECT_THAT(out.substr(first + 1),
+                AllOf(Not(HasSubstr("crash after SELECT run")), HasSubstr("after XADD dead")));
+}
+
 TEST_F(Lessons, ShowASendThatNoConsumerCanRead) {
     EXPECT_THAT(run({"lesson", "two-writes"}).out, ContainsRegex("checkout +Produce +order-1"));
 }
