@@ -21,7 +21,13 @@ class Picture {
         /** @type {Record<string, string>} */
         this.words = {...pictureWords, ...options.words};
         this.cast = new PictureCast(whole, options, this.words);
-        this.frames = new PictureFilm(whole, this.cast, this.words).frames;
+        const {frames} = new PictureFilm(whole, this.cast, this.words);
+        const {code, ending, chart} = options;
+        if (code) for (const frame of frames) frame.line = code.lineOfStep.get(frame.told);
+        this.frames = chart?.select(frames) ?? frames;
+        if (ending && this.frames.at(-1).key === "end")
+            this.frames.push(pictureWithEnding(this.frames.pop(), ending, this.cast));
+        this.chart = chart;
         this.length = this.frames.length;
         this.index = 0;
         this.speed = 1;
@@ -30,10 +36,11 @@ class Picture {
         this.ticker = 0;
         this.onStep = options.onStep;
 
-        this.stage = new PictureStage(whole.about, this.cast, this.frames, this.words);
+        this.stage = new PictureStage(whole.about, this.cast, frames, this.words);
         this.controls = new PictureControls(this, !whole.about.is_real);
-        this.listing = new PictureListing(whole.about, this.cast, this.words);
-        const floor = pictureElement("floor", this.stage.element, this.listing.element);
+        this.listing = new PictureListing(whole.about, this.cast, this.words, code);
+        const side = chart ? pictureElement("side", chart.element, this.listing.element) : this.listing.element;
+        const floor = pictureElement("floor", this.stage.element, side);
         this.root = pictureElement("root", floor, ...this.controls.elements);
         this.root.setAttribute("role", "group");
         this.root.setAttribute("aria-label", this.words["picture.label"]);
@@ -166,6 +173,7 @@ class Picture {
         this.root.dataset.step = String(frame.step);
         this.controls.show(frame);
         this.listing.show(frame);
+        this.chart?.show(frame);
         if (!this.stage.plan) return;
         this.stage.draw(frame, isAnimated ? picturePace.flight / this.speed : 0);
         if (isAnimated && frame.since_us !== undefined) this.passTime(frame.since_us, frame.at_us);

@@ -4,7 +4,12 @@
  * @typedef {Record<string, any>} PictureStep A step, as in trace.schema.json.
  * @typedef {{about: Record<string, any>, steps: PictureStep[]}} PictureTrace
  * @typedef {{tables?: string[], hide?: string[], words?: Record<string, string>,
- *            onStep?: (index: number) => void}} PictureOptions
+ *            onStep?: (index: number) => void, code?: PictureCode, ending?: PictureEnding,
+ *            chart?: PictureChart}} PictureOptions
+ * @typedef {object} PictureChart It stands beside the stage, and follows the frames.
+ * @property {HTMLElement} element
+ * @property {(frames: PictureFrame[]) => PictureFrame[]} select The frames that are worth showing with it.
+ * @property {(frame: PictureFrame) => void} show
  * @typedef {object} PictureColumn
  * @property {number} index Its place in a row.
  * @property {string} name
@@ -13,7 +18,7 @@
  * @property {number} changes How often a row changed in this column.
  * @property {number} weight How much it matters. Light columns are dropped first when space is short.
  * @typedef {{title: string, label: string, node: string, columns: PictureColumn[], ignored: string[],
- *            isUsed: boolean, showsSettling: boolean}} PictureTable
+ *            isUsed: boolean, showsSettling: boolean, hasCursor?: boolean}} PictureTable
  * @typedef {object} PictureBox A node, or a table that belongs to no node that is drawn.
  * @property {string} name
  * @property {"producer" | "broker" | "worker" | "store" | "loose"} zone
@@ -30,6 +35,12 @@ const pictureMostValues = 200;
 /** @param {PictureStep} step */
 const pictureIsEffect = (step) =>
     step.meaning === "effect" || step.kind === "ReplyStored" || step.kind === "TookEffect";
+
+/**
+ * The title of a Redis stream, if this is the title of the table of its groups.
+ * @param {string} title
+ */
+const pictureStreamOf = (title) => (title.startsWith("groups of ") ? title.replace("groups of", "stream") : undefined);
 
 class PictureCast {
     /**
@@ -57,9 +68,13 @@ class PictureCast {
         this.isHidden = (name = "") => hidden.some((each) => name === each || name.startsWith(each + "-"));
 
         for (const step of trace.steps) this.learnMessage(step);
+        /** @type {Map<string, string>} The gateway that each user talks to, if there is only one. */
+        this.gatewayOf = pictureGateways(trace.about.nodes);
         const named = new Set(trace.about.handler_lines?.map((/** @type {PictureLine} */ {words}) => words.split(" ")[1]));
         // A lesson's story may have a table that only its repair uses.
-        const tables = this.surveyTables(trace).filter(
+        const surveyed = this.surveyTables(trace);
+        for (const table of surveyed) table.hasCursor = surveyed.some(({title}) => pictureStreamOf(title) === table.title);
+        const tables = surveyed.filter(
             ({title, isUsed}) => !this.isPipeline || isUsed || !title.startsWith("table ") || named.has(title.split(" ")[1]),
         );
         for (const table of tables) this.weighColumns(table);
@@ -249,6 +264,13 @@ function pictureNewTable({title, node = "", columns = [], shows = [], not_compar
         isUsed: false,
         showsSettling: false,
     };
+}
+
+/** @param {{name: string, role: string}[]} nodes */
+function pictureGateways(nodes = []) {
+    const gateways = nodes.filter(({role}) => role === "gateway");
+    const users = gateways.length === 1 ? nodes.filter(({role}) => role === "user") : [];
+    return new Map(users.map(({name}) => [name, gateways[0].name]));
 }
 
 /**

@@ -87,7 +87,7 @@ class PictureControls {
     /** @param {PictureFrame} frame */
     show(frame) {
         const {words, cast, index, length, frames} = this.picture;
-        const pieces = picturePieces(words[`picture.${frame.key}`], frame.values).map(({text, name}) => {
+        const pieces = picturePieces(frame.pattern ?? words[`picture.${frame.key}`], frame.values).map(({text, name}) => {
             if (name === "message" && text) return pictureToken(cast, text, pictureShort(text, 30));
             return name === "actor" ? pictureElement("actor", pictureShort(text, 30)) : text;
         });

@@ -70,7 +70,7 @@ class PictureFilm {
             let telling = pictureTell(step, events, this.follow(step), this.cast);
             if (step.source && !this.cast.isHidden(step.runner))
                 telling = pictureTellLine(step, telling, this.isRedelivery(step));
-            if (telling && !isSilent && (!best || telling.rank > best.rank)) best = telling;
+            if (telling && !isSilent && (!best || telling.rank > best.rank)) best = {...telling, told: step.number};
             this.number = step.number;
         }
         if (best && this.frames.length > 0 && !this.join(best, first.at_us)) this.push(best, first.at_us ?? 0);
@@ -300,7 +300,8 @@ function pictureInstants(steps, cast) {
     const standsAlone = (/** @type {PictureStep} */ step) =>
         Boolean(step.meaning) || pictureIsEffect(step) || step.kind === "WorkStarted" || step.mark === "absorbed" ||
         Boolean(step.finding || (step.source && step.mark === "stored"));
-    const hasAge = (/** @type {{title: string}} */ change) =>
+    const isOfDelivery = (/** @type {{title: string}} */ change) =>
+        pictureStreamOf(change.title) ||
         cast.tables.some(({title, columns}) => title === change.title && columns.some(({type}) => type === "age"));
     /** @type {PictureStep[][]} */
     const groups = [];
@@ -310,8 +311,8 @@ function pictureInstants(steps, cast) {
         const isSameInstant = last && last.at_us === step.at_us && step.about && last.about === step.about;
         // A broker that serves a waiting reader records the delivery's rows with the publication.
         if (isSameInstant && last.meaning === "published" && step.meaning === "delivered" && last.tables) {
-            group[group.length - 1] = {...last, tables: last.tables.filter((change) => !hasAge(change))};
-            step = {...step, tables: [...last.tables.filter(hasAge), ...(step.tables ?? [])]};
+            group[group.length - 1] = {...last, tables: last.tables.filter((change) => !isOfDelivery(change))};
+            step = {...step, tables: [...last.tables.filter(isOfDelivery), ...(step.tables ?? [])]};
         }
         const isFault = [step, last].some((each) => ["crash", "pause"].includes(each?.mark));
         const joins = isSameInstant && !isFault && last.actor === step.actor && last.is_shown && step.is_shown;

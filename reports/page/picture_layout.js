@@ -157,7 +157,7 @@ class PictureLayout {
         const slots = box.holds ? Math.min(this.peak(box.name), isUpright ? 2 : 3, Math.max(1, detail.rows - 1)) : 0;
         height += slots * line;
         for (const plan of tables) {
-            const rows = Math.min(this.peak(plan.table), pictureMostRows);
+            const rows = Math.min(this.peak(plan.table), pictureMostRows) + Number(pictureShowsCursor(plan));
             if (plan.across) plan.across = Math.max(1, Math.floor((width + 0.31) / (plan.columns[0].width + 0.3)));
             plan.lines = Math.min(Math.ceil(rows / (plan.across || 1)), detail.rows);
             plan.top = height + line * (Number(plan.hasTitle) + Number(plan.hasHeadings));
@@ -212,6 +212,12 @@ class PictureLayout {
         };
     }
 }
+
+/**
+ * The cursor of a stream takes the place of one message in its queue.
+ * @param {PictureTablePlan} plan
+ */
+const pictureShowsCursor = ({table, across}) => Boolean(table.hasCursor && across);
 
 /** @param {string} name The name of a node or a message. */
 const pictureName = (name) => pictureShort(name, 16);

@@ -8,6 +8,11 @@
  * @property {string} words
  * @property {string} [options]
  * @property {number} [depth]
+ * @property {boolean} [isChanged] Whether the reader's choice has added or changed it.
+ * @typedef {object} PictureCode The host's own listing, for a system that has no handlers.
+ * @property {PictureLine[]} lines
+ * @property {{line: string, side: string, step: number, label: string}[]} faults
+ * @property {Map<number, string>} lineOfStep The path of a line, by the number of a step.
  */
 
 /** `hotel` for the node `hotel-2`. */
@@ -54,8 +59,9 @@ class PictureListing {
      * @param {Record<string, any>} about The header of the trace.
      * @param {PictureCast} cast
      * @param {Record<string, string>} words
+     * @param {PictureCode} [code]
      */
-    constructor(about, cast, words) {
+    constructor(about, cast, words, code) {
         this.element = pictureElement("listing");
         this.element.tabIndex = 0;
         this.element.setAttribute("role", "group");
@@ -63,20 +69,23 @@ class PictureListing {
         /** @type {Map<string, HTMLElement>} By path. */
         this.rows = new Map();
         const running = new Set([...cast.zones.keys()].filter((name) => !cast.isHidden(name)).map(pictureHandlerOf));
-        for (const line of about.handler_lines ?? []) if (running.has(line.handler)) this.addLine(line);
+        for (const line of code?.lines ?? about.handler_lines ?? []) if (running.has(line.handler)) this.addLine(line);
         this.element.hidden = this.rows.size === 0;
+        this.element.classList.toggle("picture-code", Boolean(code));
         /** @type {{step: number, element: HTMLElement}[]} */
         this.faults = [];
-        for (const {place} of about.faults ?? []) if (this.rows.has(place?.line)) this.addFault(place);
+        const places = code?.faults ?? about.faults?.map((/** @type {{place: any}} */ {place}) => place) ?? [];
+        for (const place of places) if (this.rows.has(place?.line)) this.addFault(place);
     }
 
     /** @param {PictureLine} line */
-    addLine({kind, path, words, options = "", depth = 0}) {
+    addLine({kind, path, words, options = "", depth = 0, isChanged = false}) {
         if (kind === "handler" || this.rows.size === 0) this.element.append(pictureElement("handler"));
         const row = pictureElement("line", pictureElement("words", words), " ", pictureElement("options", options));
         Object.assign(row.dataset, {path, kind: kind ?? "step"});
         row.style.setProperty("--picture-depth", String(depth));
         row.classList.toggle("picture-nested", depth > 0);
+        row.classList.toggle("picture-edited", isChanged);
         this.element.lastElementChild.append(row);
         this.rows.set(path, row);
     }

@@ -8,6 +8,9 @@
  * @property {"good" | "bad" | ""} tone
  * @property {{from: string, to: string, sign?: string}[]} moves
  * @property {string} [line] The path of the handler's step that runs.
+ * @property {number} [told] The number of the step that is told.
+ * @property {string} [pattern] A sentence of the host, in place of that of `key`.
+ * @property {PictureTable[]} [wrong] The tables in which the rows of the message are marked as wrong.
  * @property {string} [place] The queue or table that this step uses.
  * @typedef {object} PictureContext What earlier steps say about the message of a step.
  * @property {number} deliveries
@@ -108,6 +111,9 @@ function pictureTell(step, events, context, cast) {
         return told(key, 2, {tone: "bad", values: {how: when}, moves: []});
     }
     const key = pictureSentenceOfKind.get(kind);
+    const gateway = cast.gatewayOf.get(actor);
+    if (key === "submitted" && gateway) return told(key, 1, {moves: [{from: actor, to: gateway}]});
+    if (key === "answered" && gateway) return told(key, 1, {moves: [{from: gateway, to: actor, sign: "↩"}]});
     if (key === "rolled_back") return cast.boxOf.has(node) ? told(key, 1, {moves: []}) : null;
     if (key === "sent" && how.startsWith("→ ")) return told(key, 1, {values: {node: how.slice(2)}});
     // A confirmation is news only if it comes before the message is safe.

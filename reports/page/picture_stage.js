@@ -122,9 +122,12 @@ class PictureStage {
             peers(a).some((one) =>
                 peers(b).some((two) => this.links.get(one).has(two) || this.links.get(two).has(one)),
             );
+        const isNext = (/** @type {PictureBoxPlan} */ from, /** @type {PictureBoxPlan} */ to) =>
+            (isPipeline ? to.lane > from.lane : to.lane === from.lane + 1) ||
+            this.cast.gatewayOf.get(from.box.name) === to.box.name;
         return boxes.flatMap((from) =>
             boxes
-                .filter((to) => from.lane >= 0 && (isPipeline ? to.lane > from.lane : to.lane === from.lane + 1))
+                .filter((to) => from.lane >= 0 && isNext(from, to))
                 .filter((to) => isLinked(from.box, to.box))
                 .map((to) => pictureLine("picture-wire", pictureRoute(this.plan, from, to))),
         );
@@ -194,10 +197,12 @@ class PictureStage {
         const {line, pad} = pictureSizes;
         const {table, columns, top} = plan;
         const across = plan.across || 1;
-        const {rows: known, count} = frame.tables.get(table);
+        const {rows: known, count, cursor} = frame.tables.get(table);
         const isSubject = (/** @type {PictureRow} */ row) =>
             pictureMessageOf(this.cast, table, row) === frame.values.message;
-        const rows = pictureLatestRows(known, plan.lines * across, (row) => row.change || isSubject(row)).slice();
+        const slots = plan.lines * across;
+        const hasCursor = pictureShowsCursor(plan) && Boolean(cursor) && count > 0 && slots > 1;
+        const rows = pictureLatestRows(known, slots - Number(hasCursor), (row) => row.change || isSubject(row)).slice();
         // A database sorts its rows by key, but a queue of messages reads as the order in which they came.
         if (plan.across) rows.sort((a, b) => a.arrival - b.arrival);
 
@@ -219,16 +224,23 @@ class PictureStage {
         const named = owner.box.tables.find(({title}) => title.split(" ")[1] === frame.place && frame.place);
         if (named === table && !rows.some(isSubject)) this.spots.set(owner.box, [owner.x + pad, owner.y + top + line / 2]);
 
+        const placeOf = (/** @type {number} */ slot) => ({
+            left: pad + (slot % across) * (columns[0].width + 0.3),
+            top: top + Math.floor(slot / across) * line,
+        });
+        const read = rows.filter(({cells}) => !hasCursor || !pictureIsUnread(cells[0], cursor)).length;
+        if (hasCursor) {
+            const mark = pictureElement("cursor", this.words["picture.cursor"]);
+            parts.push(pictureAt(mark, {...placeOf(read), width: columns[0].width + 0.1}));
+        }
         rows.forEach((row, index) => {
-            const place = {
-                left: pad + (index % across) * (columns[0].width + 0.3),
-                top: top + Math.floor(index / across) * line,
-            };
+            const place = placeOf(index < read ? index : index + 1);
             const cells = columns.map(({column, width}) =>
                 pictureAt(this.drawCell(table, column, row, frame), {width}),
             );
             const element = pictureAt(pictureElement("row", ...cells), place);
             if (row.change) element.dataset.change = row.change;
+            element.classList.toggle("picture-wrong", Boolean(frame.wrong?.includes(table)) && isSubject(row));
             parts.push(element);
             if (named && named !== table) return;
             // A token leaves from a row that was there before, and flies to a row that changes.

@@ -6,7 +6,8 @@
  * @property {"added" | "changed" | "removed"} [change] What happened to it since the frame before.
  * @property {number} [arrival] Rows are numbered in the order in which they were added.
  * @property {string[]} [was] The cells of a changed row in the frame before.
- * @typedef {{rows: PictureRow[], count: number}} PictureRows The rows worth showing, and how many there are.
+ * @typedef {{rows: PictureRow[], count: number, cursor?: string}} PictureRows The rows worth showing, and how many
+ *     there are. `cursor` is the id of the last entry that a stream has delivered to its only group.
  * @typedef {{table: PictureTable, key: string, message: string, change: string}} PictureRowEvent
  */
 
@@ -17,6 +18,8 @@ class PictureTables {
     constructor(cast) {
         this.cast = cast;
         this.arrivals = 0;
+        /** @type {Map<string, string[][]>} The groups of each stream, by the title of the stream. */
+        this.groups = new Map();
         /** Removed rows stay in `rows` until the next snapshot, so that it can show them leave. */
         this.states = new Map(
             cast.tables.map((table) => [
@@ -34,6 +37,7 @@ class PictureTables {
         /** @type {PictureRowEvent[]} */
         const events = [];
         for (const {title, kind, rows: edits = []} of changes) {
+            this.followGroups(pictureStreamOf(title), kind, edits);
             const state = this.states.get(title);
             if (!state) continue;
             state.isDirty = true;
@@ -63,13 +67,27 @@ class PictureTables {
         return events;
     }
 
+    /**
+     * @param {string | undefined} stream
+     * @param {string | undefined} kind What happens to the whole table of its groups.
+     * @param {Record<string, any>[]} edits
+     */
+    followGroups(stream, kind, edits) {
+        if (!this.states.has(stream)) return;
+        const groups = kind ? [] : (this.groups.get(stream) ?? []);
+        for (const edit of edits) groups.splice(edit.row ?? 0, edit.kind ? 1 : 0, ...(edit.cells ? [edit.cells] : []));
+        this.groups.set(stream, groups);
+        this.states.get(stream).isDirty = true;
+    }
+
     /** @returns {Map<PictureTable, PictureRows>} */
     snapshot() {
         const result = new Map();
         for (const state of this.states.values()) {
             if (state.isDirty) {
                 const rows = pictureLatestRows(state.rows, pictureMostRows).map((row) => ({...row}));
-                state.last = {rows, count: state.rows.length};
+                const groups = this.groups.get(state.table.title);
+                state.last = {rows, count: state.rows.length, cursor: groups?.length === 1 ? groups[0][1] : undefined};
                 state.isDirty = rows.some(({change}) => change);
                 if (state.removed) state.rows = state.rows.filter(({change}) => change !== "removed");
                 state.removed = 0;
@@ -105,6 +123,13 @@ function pictureLatestRows(rows, most, isWanted = (row) => row.change) {
     for (let i = rows.length - 1; chosen.size < most; --i) chosen.add(i);
     return [...chosen].sort((a, b) => a - b).map((i) => rows[i]);
 }
+
+/**
+ * Whether an entry of a stream comes after a cursor. Both are ids such as 1700000000000-1.
+ * @param {string} id
+ * @param {string} cursor
+ */
+const pictureIsUnread = (id, cursor) => id.localeCompare(cursor, "en", {numeric: true}) > 0;
 
 /**
  * The name of the message that a row stands for, or "".

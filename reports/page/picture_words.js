@@ -21,6 +21,7 @@ const pictureWords = {
     "picture.more_nodes": "{count} more",
     "picture.gauge": "{name} / {threshold}",
     "picture.empty": "empty",
+    "picture.cursor": "cursor",
     "picture.state.waiting": "waiting",
     "picture.state.busy": "busy",
     "picture.state.working": "working",

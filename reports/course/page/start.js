@@ -2,6 +2,7 @@
 /// <reference path="../../page/picture.js" />
 /// <reference path="../../page/picture_cast.js" />
 /// <reference path="../../page/picture_controls.js" />
+/// <reference path="../../page/picture_ending.js" />
 /// <reference path="../../page/picture_frames.js" />
 /// <reference path="../../page/picture_layout.js" />
 /// <reference path="../../page/picture_listing.js" />
