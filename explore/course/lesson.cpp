@@ -18,6 +18,8 @@ using scenarios::json::Value;
 /// Every combination is a trial for each crash point, and all of them go into one page.
 constexpr std::size_t most_combinations = 24;
 constexpr std::size_t most_slider_values = 24;
+/// The newest version of lesson files, and of course.json.
+constexpr std::uint32_t newest_version = 2;
 
 /// An object in a lesson file.
 class Section {
@@ -113,6 +115,25 @@ void read_prove(Section& section, Lesson& lesson) {
     }
 }
 
+/// Only the pages use these members, and they read them from the lesson's document.
+void check_page_members(Section& top, const Lesson& lesson) {
+    constexpr std::uint32_t most_minutes = 120;
+    std::uint32_t minutes = 0;
+    top.in.number("route_minutes", minutes, {1, most_minutes});
+    for (const std::string_view key : {"draws_lag", "lists_promises"}) {
+        bool is_on = false;
+        top.in.boolean(key, is_on);
+    }
+    top.each_object("wording", [&](Section& wording) {
+        const std::string promise = wording.text("promise");
+        if (std::ranges::count(lesson.promises, promise) == 0)
+            wording.in.reject("promise",
+                              fmt::format("found '{}', allowed is one of 'promises'", promise));
+        wording.text("label");
+        for (const std::string_view key : {"harm", "when", "table"}) wording.in.text(key);
+    });
+}
+
 }  // namespace
 
 Lesson read_lesson(std::string_view text, const std::string& file) {
@@ -125,7 +146,7 @@ Lesson read_lesson(std::string_view text, const std::string& file) {
     if (lesson.document.find("lesson") == nullptr)
         top.in.reject("", "key 'lesson' is missing, so this is no lesson file");
     std::uint32_t version = 0;
-    top.in.number("lesson", version, {1, 1});
+    top.in.number("lesson", version, {1, newest_version});
     top.in.name("name", lesson.name);
     if (lesson.name == "index") top.in.reject("name", "'index' is taken by the list of lessons");
     lesson.title = top.text("title");
@@ -155,6 +176,7 @@ Lesson read_lesson(std::string_view text, const std::string& file) {
     top.object("break", [&](Section& section) { read_break(section, lesson); });
     top.object("prove", [&](Section& section) { read_prove(section, lesson); });
     lesson.takeaway = top.text("takeaway");
+    if (version > 1) check_page_members(top, lesson);
     top.in.require({"name", "predict", "watch", "break", "prove"});
     top.in.finish();
     return lesson;
@@ -170,7 +192,7 @@ CourseWords read_course_words(std::string_view text, const std::string& file,
     const Value document = scenarios::json::parse(text, file);
     Section top(file, document);
     std::uint32_t version = 0;
-    top.in.number("course", version, {1, 1});
+    top.in.number("course", version, {1, newest_version});
     CourseWords course = std::move(defaults);
     course.title = top.in.text("title").value_or(course.title);
     course.intro = top.in.text("intro").value_or(course.intro);

@@ -12,6 +12,7 @@
 #include "explore/trial/trial.h"
 #include "scenarios/format/setting_list.h"
 #include "scenarios/json/nearest.h"
+#include "scenarios/json/parse.h"
 #include "sim/fault_table.h"
 
 namespace redeliver::explore {
@@ -90,9 +91,8 @@ private:
     std::size_t add(const Scenario& scenario, scenarios::Plan plan) {
         last_ = runner_.run(scenario, plan, lesson_seed, scenarios::Level::everything);
         if (!is_conclusive(last_)) contradict("one of its trials hits a limit before it ends");
-        const auto idle = system_of(scenario).thresholds(scenario).idle;
         const auto [known, is_new] = known_.emplace(
-            std::tuple(last_.fingerprint, idle, &system_of(scenario)), result_.trials.size());
+            std::pair(last_.fingerprint, print(system_settings(scenario))), result_.trials.size());
         if (!is_new) return known->second;
         const std::size_t fired = plan.faults.size() - last_.inert_faults.size();
         LessonTrial trial{scenario, std::move(plan), last_.outcomes,
@@ -201,14 +201,19 @@ private:
     std::uint32_t jobs_;
     scenarios::TrialRunner runner_;
     TrialResult last_;
-    /// The idle threshold scales the gauge, even where it changes no step. Each design of a
-    /// pipeline is a system of its own, with its own listing.
-    std::map<std::tuple<std::uint64_t, sim::Duration, const scenarios::SystemKind*>, std::size_t>
-        known_;
+    /// By fingerprint and system. The gauge and the code beside the picture show settings, even
+    /// those that change no step.
+    std::map<std::pair<std::uint64_t, std::string>, std::size_t> known_;
     LessonTrials result_;
 };
 
 }  // namespace
+
+scenarios::json::Value system_settings(const Scenario& scenario) {
+    const auto story = scenarios::json::parse(write_scenario(scenario), scenario.name);
+    const scenarios::json::Value* const system = story.find("system");
+    return system == nullptr ? scenarios::json::object_value() : *system;
+}
 
 LessonTrials run_lesson(const Lesson& lesson, const FindStory& find_story, std::uint32_t jobs) try {
     return LessonRun(lesson, find_story, jobs).run();

@@ -65,6 +65,9 @@ struct LessonTrials {
     std::vector<std::string> contradictions;
 };
 
+/// The member `system` of the story's file, with every default spelled out.
+scenarios::json::Value system_settings(const scenarios::Scenario& scenario);
+
 /// Finds the story that a lesson names. It may throw.
 using FindStory = std::function<scenarios::Scenario(const std::string& name)>;
 

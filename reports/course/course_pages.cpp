@@ -36,7 +36,9 @@ Json course_json(const Course& course) {
             {"words", words},
             {"has_playground", course.has_playground},
             {"lessons", json_list(course.lessons, [](const explore::Lesson& lesson) {
+                 const auto* const minutes = lesson.document.find("route_minutes");
                  return Json{{"name", lesson.name},
+                             {"route_minutes", minutes ? Json::document(print(*minutes)) : Json()},
                              {"title", lesson.title},
                              {"chapter", lesson.chapter},
                              {"question", lesson.predict.question},
@@ -58,6 +60,7 @@ Json trial_json(const LessonTrial& trial, const Trace& trace) {
     const properties::Outcomes& outcomes = trial.outcomes;
     const auto wait = outcomes.waits.percentile(100);
     return {{"trace", Json::document(json(trace))},
+            {"system", document_json(explore::system_settings(trial.scenario))},
             {"outcome", text(trial.fate)},
             {"broken", json_list(trial.violations,
                                  [](const LessonTrial::Violation& each) {

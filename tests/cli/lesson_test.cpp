@@ -61,8 +61,9 @@ TEST_F(Lessons, AllAreTrueAndTheirCommandsGiveTheSameCount) {
     EXPECT_GE(lessons.size(), 23U);
     for (const Json& each : lessons) {
         const Json data = data_of("site/" + each["file"].get<std::string>());
-        // Two messages would be no backlog.
-        EXPECT_LE(data["trials"][0]["messages"], each["name"] == "backlog" ? 4 : 2) << each["name"];
+        // Two messages would be no backlog, and could not meet every safeguard.
+        const bool needs_more = each["name"] == "backlog" || each["name"] == "four-promises";
+        EXPECT_LE(data["trials"][0]["messages"], needs_more ? 12 : 2) << each["name"];
         for (const Json& trial : data["trials"]) {
             const Json& steps = trial["trace"]["steps"];
             const auto effects = std::ranges::count_if(
@@ -144,7 +145,23 @@ TEST_F(Lessons, BadInputGetsOneLine) {
     expect_line(R"({"promises": ["exactly_one_reply", "no_run_lots"]})",
                 "nearest is 'no_run_lost'");
     expect_line(R"({"set": ["workload.runs=500"]})", "allowed are at most 20");
+    expect_line(R"({"lesson": 3})", "/lesson");
+    expect_line(R"({"lesson": 1, "wording": null})", "route_minutes");
+    expect_line(R"({"route_minutes": 0})", "/route_minutes");
+    expect_line(R"({"draws_lag": "yes"})", "/draws_lag");
+    expect_line(R"({"wording": [{"promise": "no_run_lost", "label": "Kept."}]})",
+                "/wording/0/promise");
     EXPECT_THAT(run({"lesson", "ack-frist"}).err, HasSubstr("nearest is 'ack-first'"));
+}
+
+TEST_F(Lessons, OfVersionOneStillOpenAndAreOnNoRoute) {
+    write_lesson({{"lesson", 1}, {"wording", nullptr}, {"route_minutes", nullptr}});
+    folder().write("mine/course.json", R"({"course": 1})");
+    const Finished course = run({"course", "--lessons", "mine", "--out", "site"});
+    ASSERT_EQ(course.exit_code, 0) << course.err;
+    const Json data = data_of("site/ack-first.html");
+    EXPECT_EQ(data["course"]["lessons"][0]["route_minutes"], nullptr);
+    EXPECT_EQ(data["trials"][0]["system"]["worker"]["acknowledge"], "before_work");
 }
 
 TEST_F(Lessons, CanBeTranslatedAndUseStoriesOfTheirOwn) {

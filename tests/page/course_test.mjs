@@ -178,7 +178,10 @@ class Reader {
     /** Clicks a control of Break it, which must replay this trial and show its outcome. */
     async change(selector, index) {
         await this.tab.click(selector);
-        assert.deepEqual(await this.all(".result .badge", "each.dataset.outcome"), [outcomeOf(this.data.trials[index])]);
+        const {lesson, trials} = this.data;
+        const resultOf = (promise) => (trials[index].broken.some(({name}) => name === promise) ? "broken" : "once");
+        const expected = lesson.lists_promises ? lesson.promises.map(resultOf) : [outcomeOf(trials[index])];
+        assert.deepEqual(await this.all(".result .badge", "each.dataset.outcome"), expected);
         await this.watch("break", index);
     }
 
@@ -289,7 +292,7 @@ class Reader {
         for (const key of ["n", "End"]) await this.tab.press(key);
         await this.runAxe("watch", scheme);
         await this.tab.press("n");
-        await this.tab.click(".step:last-child, .bars span");
+        await this.tab.click(this.data.lesson.lists_promises ? ".option:last-child" : ".step:last-child, .bars span");
         await this.runAxe("break", scheme);
         await this.tab.press("n");
         await this.runAxe("prove", scheme);
@@ -317,6 +320,7 @@ async function checkWords(reader) {
         ...["predict", "watch", "break", "prove"].flatMap((part) => [part, `index.${part}`]),
         ...["once", "lost", "twice", "broken", "previous", "next"],
         ...["break.after", "break.during", "chart.redone", "chart.wait"],
+        ...["end.once", "end.lost", "end.twice"],
     ];
     assert.deepEqual(keys.filter((key) => !(key in words)), [], "words that course.json lacks");
 }
@@ -361,6 +365,125 @@ async function checkSaga(reader) {
     assert.deepEqual(lines.get("hotel-1 adds a row for message-1 to rooms."), ["handlers.hotel.steps.1"]);
     assert.doesNotMatch([...lines.keys()].join(), /DeleteMessage|message-2/);
     assert.deepEqual(await visibleFaults(), [["✕ pause", "handlers.hotel.steps.0"]]);
+}
+
+/** The route takes an hour, leads past the other lessons, and ends with the four promises. */
+async function checkRoute(reader) {
+    const {tab} = reader;
+    await reader.open("index");
+    await reader.expectText("The route of 60 minutes");
+    const stops = (await reader.all(".route a", `each.getAttribute("href")`)).map((href) => href.replace(".html?route", ""));
+    assert.equal(stops.at(-1), "four-promises");
+    for (const [index, name] of stops.entries()) {
+        await reader.open(name, "?route#prove");
+        const following = stops[index + 1] ? `${stops[index + 1]}.html?route` : "index.html";
+        assert.deepEqual(await reader.all(".closing a", `each.getAttribute("href")`), [following]);
+    }
+    await reader.open("unique-key", "#prove");
+    assert.deepEqual(await reader.all(".closing a", `each.getAttribute("href")`), ["fresh-key.html"]);
+
+    await reader.open("four-promises", "#break");
+    const broken = () => reader.all(`.promises [data-outcome="broken"]`, "each.dataset.promise");
+    const order = "replies_keep_session_order";
+    assert.deepEqual(await broken(), [order]);
+    await tab.click(".option:nth-child(2)");
+    assert.deepEqual(await broken(), ["exactly_one_reply", order]);
+    await tab.click(".option:nth-child(3)");
+    assert.deepEqual(await broken(), ["no_run_lost", "exactly_one_reply", order]);
+    await tab.click(".option:nth-child(6)");
+    assert.ok((await broken()).includes("poison_is_isolated"));
+}
+
+/** Steps through the picture, and returns the value of an expression in each frame. */
+function inEachFrame({tab}, expression) {
+    return tab.value(`(() => {
+        const slider = document.querySelector(".picture-slider");
+        const all = (selector) => [...document.querySelectorAll(selector)];
+        return Array.from({length: Number(slider.max) + 1}, (_, index) => {
+            slider.value = index;
+            slider.dispatchEvent(new Event("input"));
+            return ${expression};
+        });
+    })()`);
+}
+
+/** The worker's code follows the reader's setting, and the trial runs through it line by line. */
+async function checkCode(reader) {
+    const run = async () => {
+        const marked = (await inEachFrame(reader, `all(".picture-line[aria-current]").map((each) => each.dataset.path)`)).flat();
+        return marked.filter((path, index) => path !== marked[index - 1]);
+    };
+    const lines = (selector) => reader.all(selector, "each.dataset.path");
+    await reader.open("ack-first", "#break");
+    assert.deepEqual(await lines(".picture-line"), ["loop", "claim", "read", "early_ack", "skip", "work", "store"]);
+    assert.deepEqual(await run(), ["read", "early_ack", "work"]);
+    assert.deepEqual(await lines(".picture-line:has(.picture-fault:not([hidden]))"), ["work"]);
+    await reader.tab.click(".option:nth-child(2)");
+    assert.deepEqual(await run(), ["read", "work", "claim", "work", "store", "ack"]);
+    assert.deepEqual(await lines(".picture-edited"), ["ack"]);
+
+    await reader.open("dead-letter", "#break");
+    await reader.tab.click(".option:nth-child(2)");
+    assert.deepEqual((await run()).slice(-4), ["poison", "fail", "copy", "drop"]);
+    await reader.tab.click(".step:last-child");
+    assert.deepEqual(await lines(".picture-line:has(+ .picture-fault)"), ["drop"]);
+
+    // Without a second delivery, the key changes no step of the trial, but it still changes the code.
+    await reader.open("unique-key", "#break");
+    await reader.tab.click(".switch:nth-child(1) .option:nth-child(2)");
+    await reader.tab.click(".baseline");
+    assert.deepEqual(await lines(".picture-edited"), ["store"]);
+}
+
+/** The last frame names the harm and marks its rows, and the cursor passes a message when it is delivered. */
+async function checkEndings(reader) {
+    const ending = async (name) => {
+        await reader.open(name, "#watch");
+        const frames = await inEachFrame(
+            reader,
+            `[all(".picture-caption")[0].textContent, ...all(".picture-wrong").map((each) => each.parentNode.dataset.node)]`,
+        );
+        assert.ok(frames.slice(0, -1).every(({length}) => length === 1), `${name} marks a row before the end`);
+        return frames.at(-1);
+    };
+    assert.deepEqual(await ending("unique-key"), ["In the end, no message is lost, and none takes effect twice."]);
+    assert.deepEqual(await ending("ack-last"), ["The user gets the reply to run-1 more than once.", "postgres", "postgres"]);
+    assert.deepEqual(await ending("saga"), ["The trip of message-1 was called off, but its room stays booked.", "postgres"]);
+    assert.deepEqual(await ending("two-writes").then(([text]) => text), "order-1 is placed, but the stock service lacks that event.");
+    assert.deepEqual((await ending("ack-first")).slice(1), ["redis"]);
+
+    await reader.open("first-message", "#watch");
+    const frames = await inEachFrame(
+        reader,
+        `[all(".picture-caption")[0].textContent, all(".picture-arrow").length,
+          all(".picture-cursor")[0]?.offsetLeft > all("[data-node=redis] .picture-row")[0]?.offsetLeft]`,
+    );
+    const frame = (verb) => frames.find(([caption]) => caption.includes(verb));
+    assert.equal(frame("submits")[1], 1, "an arrow leads from the user to the gateway");
+    assert.deepEqual([frame("publishes")[2], frame("receives")[2]], [false, true]);
+}
+
+/** The lag grows with every message that arrives, and drains with every one that is acknowledged. */
+async function checkLag(reader) {
+    await reader.open("backlog", "#watch");
+    const frames = await inEachFrame(
+        reader,
+        `[Number(all(".lag strong")[0].textContent), all(".lag .curve")[0].points.length]`,
+    );
+    const lags = frames.map(([lag]) => lag).filter((lag, index, all) => lag !== all[index - 1]);
+    assert.equal(lags.join(" "), "0 1 2 3 4 5 6 7 6 7 8 9 10 11 10 9 8 7 6 5 4 3 2 1 0");
+    assert.ok(frames.at(-1)[1] > frames[0][1] + lags.length, "the curve grows");
+    assert.ok(frames.length < 50, `${frames.length} frames are too many to watch`);
+}
+
+/** On a phone, Break it opens with the caption, Play and every crash point on the screen. */
+async function checkPhone({tab, site}, name) {
+    const reader = new Reader(tab, site, phone);
+    await reader.open(name, "#break");
+    const isSeen = `(({left, top, width, height}) => each.contains(document.elementFromPoint(left + width / 2, top + height / 2)))(
+        each.getBoundingClientRect())`;
+    const seen = await reader.all(".picture-caption, .picture-play, .step", isSeen);
+    assert.deepEqual(seen, Array(2 + reader.data.forms[0].crashes.length).fill(true), name);
 }
 
 /** The index leads to every lesson, the keys lead from one lesson to the next, and the address keeps the part. */
@@ -408,7 +531,7 @@ async function checkMotion(reader) {
 /** Every text of a lesson and of course.json stays text. */
 async function checkHostileText(tab) {
     const hostile = `</script><script>window.injected=1</script><img src=x onerror='window.injected=1'>"'&amp;<!-- data -->`;
-    const textKeys = /^(title|chapter|intro|setup|question|explanation|text|label|takeaway)$/;
+    const textKeys = /^(title|chapter|intro|setup|question|explanation|text|label|takeaway|harm)$/;
     const spoil = (key, value) => {
         if (key === "answers") return value.map((answer) => answer + hostile);
         if (key === "words") return Object.fromEntries(Object.entries(value).map(([name, word]) => [name, `${word}<u>`]));
@@ -437,6 +560,9 @@ async function checkHostileText(tab) {
         await tab.press("n");
         await expectOnlyText(...texts);
     }
+    await reader.open(samples[0], "#watch");
+    await tab.press("End");
+    await expectOnlyText(lesson.wording[0].label, `more than once.${hostile}`);
 }
 
 function sampleLessons() {
@@ -452,7 +578,7 @@ try {
     const tab = await browser.open("about:blank", {script: `${flaws}\n${walk}`});
     for (const screen of [projector, zoomed, phone]) {
         const reader = new Reader(tab, site, screen);
-        const few = isShort ? samples.slice(0, 1) : [...samples, "saga"];
+        const few = isShort ? samples.slice(0, 1) : [...samples, "saga", "backlog", "four-promises"];
         for (const name of screen === projector ? names : few) await reader.take(name);
         await reader.open("index");
         await reader.look("index");
@@ -466,7 +592,8 @@ try {
     const reader = new Reader(tab, site, projector);
     await checkWords(reader);
     await checkLayout(reader);
-    if (!isShort) await checkSaga(reader);
+    if (!isShort) for (const check of [checkSaga, checkRoute, checkCode, checkEndings, checkLag]) await check(reader);
+    for (const name of isShort ? samples.slice(0, 1) : ["ack-first", "dead-letter"]) await checkPhone(reader, name);
     await checkNavigation(reader);
     await checkMotion(reader);
     await checkHostileText(tab);

@@ -5,17 +5,22 @@
  * @typedef {{name: string, sentence: string, subject?: string, evidence?: string}} CoursePromise
  * @typedef {{
  *     trace: any, outcome: Outcome, broken: CoursePromise[], redone: number, longest_wait_us: number | null,
+ *     system: Record<string, any>,
  * }} Trial
  * @typedef {{actor: string, operation: string, point: "after" | "during", trial: number}} Crash
  * @typedef {{options: number[], trial: number, calm?: number, crashes?: Crash[]}} Form
  *     One combination of the switches.
- * @typedef {{name: string, title: string, chapter: string, question: string, file: string}} LessonLink
+ * @typedef {{
+ *     name: string, title: string, chapter: string, question: string, file: string, route_minutes: number | null,
+ * }} LessonLink
+ * @typedef {{promise: string, label: string, harm?: string, when?: string, table?: string}} Wording
  * @typedef {{
  *     title: string, intro: string, words: Record<string, string>, lessons: LessonLink[], has_playground: boolean,
  * }} Course
  * @typedef {{label: string, options: {label: string}[]}} Switch
  * @typedef {{
  *     name: string, title: string, chapter: string, takeaway: string,
+ *     promises: string[], wording?: Wording[], lists_promises?: boolean, draws_lag?: boolean,
  *     predict: {setup: string, question: string, answers: string[], correct: number, explanation: string},
  *     watch: {text: string, tables?: string[], hide?: string[]},
  *     break: {text: string, switches?: Switch[], slider?: {label: string}},
@@ -113,16 +118,6 @@ function badge(outcome) {
  */
 function trialBadge(trial) {
     return badge(trial.outcome === "once" && trial.broken.length > 0 ? "broken" : trial.outcome);
-}
-
-/**
- * Returns the outcome of a trial, with the first promise that it breaks.
- * @param {Trial} trial
- */
-function verdict(trial) {
-    const [broken] = trial.broken;
-    const sentence = broken ? say("verdict.broken", {promise: broken.sentence}) : say("verdict.holds");
-    return tag("p", {class: "verdict"}, trialBadge(trial), " ", sentence);
 }
 
 /** @param {number} number */

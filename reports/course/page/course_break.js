@@ -38,7 +38,8 @@ class BreakPart {
         this.drawStrip();
         this.update();
         // The line that later shows each outcome begins with a hint.
-        fill(this.result, tag("p", {class: "soft"}, say(this.steps.length > 0 ? "break.hint" : "break.hint_plain")));
+        const hint = tag("p", {class: "soft"}, say(this.steps.length > 0 ? "break.hint" : "break.hint_plain"));
+        fill(this.result, this.data.lesson.lists_promises ? verdict(this.trial()) : hint);
     }
 
     /**
@@ -139,7 +140,8 @@ class BreakPart {
     }
 
     replay() {
-        fill(this.result, tag("span", {class: "soft"}, say("break.outcome")), " ", verdict(this.trial()));
+        const lead = this.data.lesson.lists_promises ? [] : [tag("span", {class: "soft"}, say("break.outcome")), " "];
+        fill(this.result, lead, verdict(this.trial()));
         this.update();
         if (this.crash && this.crash !== "none") this.skipToCrash();
         // On a phone, the picture begins below the screen.

@@ -15,11 +15,6 @@ function chaptersOf(lessons) {
     return chapters;
 }
 
-/** @param {LessonLink} lesson */
-function lessonAddress(lesson) {
-    return encodeURIComponent(lesson.file);
-}
-
 /** Draws the three ways in which a message can end. */
 function threeOutcomes() {
     /** @type {Outcome[]} */
@@ -57,12 +52,14 @@ function lessonCard(lesson, number) {
 /** @param {Course} course */
 function showIndex(course) {
     const [first] = course.lessons;
+    const [firstStop] = routeOf(course);
     const opening = tag(
         "div",
         {},
         tag("h1", {}, course.title),
         tag("p", {class: "intro"}, prose(course.intro)),
         first && tag("a", {class: "action primary", href: lessonAddress(first)}, say("index.start"), sign("→")),
+        firstStop && tag("a", {class: "action", href: lessonAddress(firstStop, true)}, say("route.start"), sign("→")),
         course.has_playground && tag("a", {class: "action", href: "playground.html"}, say("playground")),
     );
     const parts = partNames.map((name) =>
@@ -79,7 +76,7 @@ function showIndex(course) {
     document.body.className = "index";
     document.body.append(
         tag("header", {}, opening, threeOutcomes()),
-        tag("main", {}, tag("ol", {class: "method"}, parts), chapters),
+        tag("main", {}, tag("ol", {class: "method"}, parts), routeSection(course), chapters),
         tag("footer", {class: "soft"}, tag("p", {}, prose(say("index.keys"))), tag("p", {}, prose(say("index.real")))),
     );
 }

@@ -12,8 +12,9 @@ class LessonPage {
     /** @param {CourseData} data */
     constructor(data) {
         this.data = data;
-        const {lessons} = data.course;
-        const position = lessons.findIndex(({name}) => name === data.lesson.name);
+        const link = data.course.lessons.find(({name}) => name === data.lesson.name);
+        const lessons = isOnRoute() ? routeOf(data.course) : data.course.lessons;
+        const position = lessons.indexOf(link);
         this.previousLesson = lessons[position - 1];
         this.nextLesson = lessons[position + 1];
         /** @type {Picture | undefined} */
@@ -32,7 +33,7 @@ class LessonPage {
         this.links = partNames.map((name) => tag("a", {href: `#${name}`}, say(name)));
         this.slide = tag("main", {tabindex: -1});
         document.body.className = "lesson";
-        document.body.append(this.header(position + 1), this.slide);
+        document.body.append(this.header(data.course.lessons.indexOf(link) + 1), this.slide);
         addEventListener("hashchange", () => this.followAddress());
         addEventListener("keydown", (event) => this.handleKey(event) && event.preventDefault());
         this.followAddress();
@@ -127,12 +128,21 @@ class LessonPage {
      * @param {(index: number) => void} [onStep]
      */
     draw(host, trial, onStep) {
-        const {tables, hide} = this.data.lesson.watch;
+        const {lesson, trials, forms, course} = this.data;
+        const watched = trials[forms[0].trial];
         this.picture?.destroy();
         this.picture = undefined;
         host.replaceChildren();
-        host.dataset.trial = String(this.data.trials.indexOf(trial));
-        this.picture = new Picture(host, trial.trace, {tables, hide, words: this.data.course.words, onStep});
+        host.dataset.trial = String(trials.indexOf(trial));
+        this.picture = new Picture(host, trial.trace, {
+            tables: lesson.watch.tables,
+            hide: lesson.watch.hide,
+            words: course.words,
+            onStep,
+            code: workerCode(trial, watched),
+            ending: endingOf(trial),
+            chart: lesson.draws_lag ? new LagChart(trial, watched) : undefined,
+        });
     }
 
     /** Starts the picture, unless the reader has asked for less motion. */
