@@ -66,6 +66,8 @@ TEST_F(Lessons, AllAreTrueAndTheirCommandsGiveTheSameCount) {
         EXPECT_LE(data["trials"][0]["messages"], needs_more ? 12 : 2) << each["name"];
         for (const Json& trial : data["trials"]) {
             const Json& steps = trial["trace"]["steps"];
+            // The trace of a very long trial is cut short, and then has no frame for the harm.
+            EXPECT_EQ(steps.back()["kind"], "Concluded") << each["name"];
             const auto effects = std::ranges::count_if(
                 steps, [](const Json& step) { return step.value("meaning", "") == "effect"; });
             EXPECT_GE(effects, 2 * trial["twice"].get<int>()) << each["name"];
