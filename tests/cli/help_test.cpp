@@ -61,7 +61,7 @@ TEST(Help, OfTestFitsOnTwoScreensAndNamesOnlyRealOptions) {
     std::istringstream words(text);
     for (std::string word; words >> word;)
         if (word.starts_with("--") && word != "--") {
-            EXPECT_THAT(all, HasSubstr(" " + word + " "));
+            EXPECT_THAT(all, HasSubstr(" " + word.substr(0, word.find('\'')) + " "));
         }
 }
 
