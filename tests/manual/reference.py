@@ -75,7 +75,8 @@ def options(group: str) -> list[tuple[str, str]]:
 
 def options_page(program: Path) -> str:
     parts = [
-        "`redeliver COMMAND --help --verbose` prints the same options, with the notes that *see below* refers to."
+        "`redeliver COMMAND --help --verbose` prints the same options, "
+        "with the notes that *see below* refers to."
     ]
     for name, summary in commands(program).items():
         parts += [f"## {name}", f"{summary[0].upper()}{summary[1:]}."]
