@@ -116,7 +116,7 @@ void read_prove(Section& section, Lesson& lesson) {
 }
 
 /// Only the pages use these members, and they read them from the lesson's document.
-void check_page_members(Section& top, const Lesson& lesson) {
+void check_page_members(Section& top) {
     constexpr std::uint32_t most_minutes = 120;
     std::uint32_t minutes = 0;
     top.in.number("route_minutes", minutes, {1, most_minutes});
@@ -124,14 +124,19 @@ void check_page_members(Section& top, const Lesson& lesson) {
         bool is_on = false;
         top.in.boolean(key, is_on);
     }
-    top.each_object("wording", [&](Section& wording) {
-        const std::string promise = wording.text("promise");
-        if (std::ranges::count(lesson.promises, promise) == 0)
-            wording.in.reject("promise",
-                              fmt::format("found '{}', allowed is one of 'promises'", promise));
-        wording.text("label");
-        for (const std::string_view key : {"harm", "when", "table"}) wording.in.text(key);
-    });
+}
+
+void read_wording(Section& section, Lesson& lesson) {
+    const std::string promise = section.text("promise");
+    if (std::ranges::count(lesson.promises, promise) == 0 &&
+        std::ranges::count(lesson.prove.holds, promise) == 0)
+        section.in.reject(
+            "promise", fmt::format("found '{}', allowed is one of 'promises' or 'holds'", promise));
+    lesson.wording.push_back({.promise = promise,
+                              .label = section.text("label"),
+                              .harm = section.in.text("harm").value_or(""),
+                              .when = section.in.text("when").value_or("")});
+    section.in.text("table");
 }
 
 }  // namespace
@@ -176,7 +181,10 @@ Lesson read_lesson(std::string_view text, const std::string& file) {
     top.object("break", [&](Section& section) { read_break(section, lesson); });
     top.object("prove", [&](Section& section) { read_prove(section, lesson); });
     lesson.takeaway = top.text("takeaway");
-    if (version > 1) check_page_members(top, lesson);
+    if (version > 1) {
+        check_page_members(top);
+        top.each_object("wording", [&](Section& section) { read_wording(section, lesson); });
+    }
     top.in.require({"name", "predict", "watch", "break", "prove"});
     top.in.finish();
     return lesson;

@@ -53,6 +53,15 @@ struct Lesson {
         std::vector<std::string> reaches;
         std::vector<scenarios::FaultVariant> only;
     };
+    /// A promise in everyday words.
+    struct Wording {
+        std::string promise;
+        std::string label;
+        /// What a violation means to a user. It may be empty, and may contain `{message}`.
+        std::string harm;
+        /// `harm` fits only a violation whose text contains this.
+        std::string when;
+    };
 
     /// Where it was read from, for messages and for stories beside it.
     std::string file;
@@ -78,6 +87,7 @@ struct Lesson {
     std::optional<Slider> slider;
     Prove prove;
     std::string takeaway;
+    std::vector<Wording> wording;
 };
 
 /// The texts that all lessons share, from course.json.

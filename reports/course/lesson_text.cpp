@@ -16,6 +16,7 @@ namespace {
 using explore::Fate;
 using explore::LessonTrial;
 using explore::LessonTrials;
+using Wording = explore::Lesson::Wording;
 
 Tone fate_tone(Fate fate) { return fate == Fate::once ? Tone::good : Tone::bad; }
 
@@ -45,6 +46,7 @@ public:
                                   count(&TraceStep::meaning, "delivered"),
                                   words_.word("executions"), count(&TraceStep::kind, "WorkStarted"),
                                   words_.word("effects"), count(&TraceStep::meaning, "effect")));
+        text += harm_of(trials_.trials[trials_.forms.front().trial]);
         const explore::Lesson::Predict& predict = lesson_.predict;
         return text + prose(fmt::format("{}. {} {}", predict.correct,
                                         predict.answers[predict.correct - 1], predict.explanation));
@@ -94,7 +96,8 @@ public:
         text += prose(words_.word("terminal.faults") + " " + grouped(trials_.proof.faults));
         const std::string_view mark = tick(true, look_.charset);
         for (const auto& [name, sentence] : trials_.proof.promises)
-            text += paragraph(painted(Tone::good, mark, look_), mark, 4, sentence, look_);
+            text += paragraph(painted(Tone::good, mark, look_), mark, 4, label_of(name, sentence),
+                              look_);
         // It is not wrapped, so that it can be copied.
         return text + scenarios::printable(command) + "\n\n" + prose(lesson_.takeaway);
     }
@@ -107,6 +110,28 @@ private:
     }
 
     std::string prose(const std::string& text) const { return paragraph("", "", 0, text, look_); }
+
+    std::string label_of(const std::string& promise, const std::string& sentence) const {
+        const auto found = std::ranges::find(lesson_.wording, promise, &Wording::promise);
+        return found == lesson_.wording.end() ? sentence : found->label;
+    }
+
+    /// Returns the line that the page has as its last caption, if the lesson words this violation.
+    std::string harm_of(const LessonTrial& trial) const {
+        if (trial.violations.empty()) return "";
+        const LessonTrial::Violation& broken = trial.violations.front();
+        const auto found = std::ranges::find_if(lesson_.wording, [&](const Wording& each) {
+            return each.promise == broken.promise &&
+                   broken.evidence.find(each.when) != std::string::npos;
+        });
+        if (found == lesson_.wording.end() || found->harm.empty()) return "";
+        constexpr std::string_view placeholder = "{message}";
+        std::string harm = found->harm;
+        for (auto at = harm.find(placeholder); at != std::string::npos;
+             at = harm.find(placeholder, at + broken.subject.size()))
+            harm.replace(at, placeholder.size(), broken.subject);
+        return prose(harm);
+    }
 
     void add_row(Columns& table, const std::string& first, const std::string& second,
                  std::size_t index) const {

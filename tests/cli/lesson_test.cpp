@@ -101,6 +101,13 @@ TEST_F(Lessons, EachPartFitsOnOneScreen) {
     EXPECT_GE(count, 24);
 }
 
+TEST_F(Lessons, NameTheHarmAndThePromisesInEverydayWords) {
+    EXPECT_THAT(run({"lesson", "saga"}).out,
+                AllOf(HasSubstr("The trip of message-1 was called off, but its room stays booked."),
+                      HasSubstr("Every trip is completed or called off."),
+                      Not(HasSubstr("A message has a row in"))));
+}
+
 TEST_F(Lessons, ListARetriedStepOnceIfItsCrashesEndAlike) {
     const std::string out = run({"lesson", "dead-letter"}).out;
     const std::size_t first = out.find("crash after SELECT run");

@@ -257,7 +257,7 @@ class Reader {
     async proveIt() {
         const {lesson, proof} = this.data;
         await this.expectPart("prove");
-        const promises = proof.holds.map(({sentence}) => sentence);
+        const promises = proof.holds.map(({name}) => lesson.wording.find(({promise}) => promise === name).label);
         await this.expectText(lesson.prove.text, proof.faults.toLocaleString("en"), ...promises, lesson.takeaway);
         assert.deepEqual(await this.all(".command code", "each.textContent"), [proof.command]);
         await this.look("prove");

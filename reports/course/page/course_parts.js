@@ -172,7 +172,7 @@ class ProvePart {
             dots,
             only?.length > 0 && tag("p", {class: "soft"}, say("prove.only", {faults: only.join(", ")})),
             tag("p", {class: "soft"}, say("prove.holds")),
-            tag("ul", {}, holds.map(({sentence}) => tag("li", {}, sign("✓"), tag("span", {}, sentence)))),
+            tag("ul", {}, holds.map((each) => tag("li", {}, sign("✓"), tag("span", {}, promiseLabel(each))))),
         );
     }
 
