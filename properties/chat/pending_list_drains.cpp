@@ -21,8 +21,9 @@ void PendingListDrains::settle() {
     if (streams_->pending_rows() == 0) return;
     streams_->for_each_run([this](sim::Subject run) {
         if (!streams_->is_pending(run)) return;
-        owed(run, fmt::format("is on the pending list after {} deliveries",
-                              streams_->delivery_count(run)));
+        const auto count = streams_->delivery_count(run);
+        owed(run, fmt::format("is on the pending list after {} {}", count,
+                              count == 1 ? "delivery" : "deliveries"));
     });
 }
 

@@ -135,7 +135,7 @@ Result Interpreter::handle_row(Item item, std::int64_t due, Source& source) {
         system_.remark(
             item.message,
             [&] {
-                return "; then " + std::string(sim::Process::current()->name()) +
+                return "; later, " + std::string(sim::Process::current()->name()) +
                        " takes the same row of " + handler_.poll.table + " again";
             },
             true);
