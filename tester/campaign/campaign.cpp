@@ -140,6 +140,9 @@ void Campaign::conclude() {
     std::ranges::sort(result_.tried, {},
                       [&](const Tried& each) { return positions.at(each.fault); });
     confirm_all();
+    // A finding shows its confirmation, which may have been slower than every other trial.
+    for (const Finding& finding : result_.findings)
+        if (finding.breach.promise == Promise::none_late) note_delays(finding.plan, finding.record);
     if (stop_) std::rethrow_exception(stop_);
 }
 
