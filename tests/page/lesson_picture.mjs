@@ -15,7 +15,7 @@ const site = mkdtempSync(join(tmpdir(), "lesson-picture-"));
 const browser = await Browser.start(program);
 try {
     execFileSync(redeliver, ["course", "--out", site]);
-    const tab = await browser.open("about:blank", {width: 1280, height: 720});
+    const tab = await browser.open("about:blank", {width: 1200, height: 700});
     const features = [
         {name: "prefers-color-scheme", value: "light"},
         {name: "prefers-reduced-motion", value: "reduce"},
