@@ -128,7 +128,9 @@ void check_page_members(Section& top) {
 
 void read_wording(Section& section, Lesson& lesson) {
     const std::string promise = section.text("promise");
-    if (std::ranges::count(lesson.promises, promise) == 0 &&
+    // A missing `prove` is reported later, and is the better message.
+    if (lesson.document.find("prove") != nullptr &&
+        std::ranges::count(lesson.promises, promise) == 0 &&
         std::ranges::count(lesson.prove.holds, promise) == 0)
         section.in.reject(
             "promise", fmt::format("found '{}', allowed is one of 'promises' or 'holds'", promise));
