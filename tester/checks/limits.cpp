@@ -118,6 +118,9 @@ std::optional<Limit> limit_of(const Record& record, const Effects& expected) {
         limit.seconds = in_seconds(time->measured);
         limit.text = fmt::format("{}; then {}{}{}", span_text(*time), reaction,
                                  reaction.empty() || damage.empty() ? "" : ", and ", damage);
+        // One trial meets a timer, such as that of a claim, at only one point of its period.
+        if (fault.end == LastingEnd::call_repeated)
+            limit.text += " (up to one period sooner, if a periodic check causes it)";
     } else if (limit.is_reached) {
         limit.text = fmt::format("less than {}, after which {}", length, damage);
     } else {

@@ -54,7 +54,7 @@ class Essentials(WithLimits):
     def test_slow_work_that_is_repeated(self):
         habits = ("no_key", "never_renews")
         _, limits = self.run_test(set(), *only("slow-reply"), *consumer(*habits))
-        self.expect_limit(limits["a slow POST /charges"], 70, "the message is processed again")
+        self.expect_limit(limits["a slow POST /charges"], 70, "is processed again (up to one period sooner")
         self.run_test({"TWICE"}, *only("slow"), *consumer(*habits))
         self.gives(1, ["TWICE"], "--case", "out/twice-o-1.json", *consumer(*habits)[4:])
 
