@@ -126,8 +126,8 @@ class Retries(WithApplication):
     def test_older_files_keep_their_kinds(self):
         (self.folder / "old.txt").write_text("version 6\n")
         texts = [
-            "slow reply, request retried, requests overlap, second replica, killed twice, deployment, backlog, "
-            "short pause, idle break, lasting outage, because old.txt"
+            "slow reply, request retried, requests overlap, second replica, killed twice, deployment, "
+            "backlog, short pause, idle break, lasting outage, because old.txt"
         ]
         self.gives(0, texts, *application("pay/{key}"), "--accept", "old.txt")
 
