@@ -37,7 +37,7 @@ def is_path(span: str) -> bool:
     return (
         bool(first and slash)
         and re.fullmatch(r"[\w./-]+", span) is not None
-        and first != "build"
+        and first not in ("build", "out")
         and (ROOT / first).is_dir()
     )
 
