@@ -18,6 +18,16 @@ Milliseconds to_round_time(Milliseconds time_of_day, Milliseconds length) {
     return length;
 }
 
+/// A jump fires all timers on its way at once. If a poll every 200 ms restarts a timer of 1 ms, the
+/// poll may go first each time, and the timer never fires. librdkafka rejoins its group by such a
+/// timer. So in a long series of jumps, short timers regularly get a few jumps of their own.
+bool is_turn_of_short_timers(const Progress& progress) {
+    constexpr std::uint32_t period = 32;
+    constexpr std::uint32_t own_jumps = 3;
+    return progress.is_skipping() &&
+           (progress.jumps - progress.jumps_at_novelty) % period >= period - own_jumps;
+}
+
 }  // namespace
 
 bool Decider::jump(Milliseconds least, Milliseconds most, const std::string& what) {
@@ -48,6 +58,7 @@ bool Decider::jump(Milliseconds least, Milliseconds most, const std::string& wha
         most = std::min(most, std::max(*deadline - timing::least_timer, timing::least_timer));
     if (trial_.plan.is_application) least = std::min(least, tolerated_jump());
     const Milliseconds timer = trial_.sleep->next_timer;
+    if (timer < timing::least_jump && is_turn_of_short_timers(trial_.progress)) least = timer;
     Milliseconds length = std::min(std::max(timer, least), most);
     if (const auto& time = trial_.sleep->time_of_day;
         time && length > std::max(timer, timing::harmless_jump))

@@ -351,6 +351,12 @@ const std::vector<Row> rows = {
     {"jumps a tenth of the time so far",
      [](Scene& s) { s.pending().waited(Awaited::recovery, 100s); },
      "jump 10000 ms, overshooting: a worker to recover o-1 from 'orders'"},
+    {"lets a short timer fire alone after many jumps",
+     [](Scene& s) { s.pending().waited(Awaited::recovery, 100s).trial.progress.jumps = 29; },
+     "jump 100 ms: a worker to recover o-1 from 'orders'"},
+    {"goes on with long jumps after three such timers",
+     [](Scene& s) { s.pending().waited(Awaited::recovery, 100s).trial.progress.jumps = 32; },
+     "jump 10000 ms, overshooting: a worker to recover o-1 from 'orders'"},
     {"keeps jumps short that a worker did not survive",
      [](Scene& s) {
          s.pending().waited(Awaited::recovery, 100s).trial.memory.shortcuts.longest_jump = 500ms;

@@ -39,6 +39,9 @@ class SkippedTime(WithOneMessage):
         self.assertNotIn(REAL_TIME, self.passes(*arguments))
         self.gives(1, ["STUCK", "after 60 s"], "--horizon", "60", "--first", *arguments)
 
+    def test_short_timer_that_each_poll_restarts(self):
+        self.passes(*PAID, *ALONE, *KILLED_BEFORE, *worker("claims_between_polls"))
+
     def test_lock_that_expires_after_a_day(self):
         self.passes(*PAID, *ALONE, *KILLED_AFTER, *worker("locks_for_a_day"))
 

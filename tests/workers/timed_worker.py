@@ -70,6 +70,18 @@ def claims_every_ten_minutes():
     consume(fetch)
 
 
+def claims_between_polls():
+    """Each poll restarts the timer of the claim, and goes first if both are due."""
+    while True:
+        with contextlib.suppress(Lost):
+            process(lambda: group.read(">"))
+            next_poll = time.monotonic() + 0.2
+            time.sleep(0.02)
+            if time.monotonic() < next_poll:
+                process(lambda: group.claim(30000))
+                time.sleep(0.18)
+
+
 def locks_for_a_day():
     def handle(entry_id, order):
         if redis("SET", "lock:" + order, name, "NX", "EX", 86400):
