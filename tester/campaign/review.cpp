@@ -49,7 +49,8 @@ void list_answers(const CampaignResult& campaign, const UserAnswers& answers, Su
                             .names = needless});
 }
 
-/// An older file keeps its exit code. Returns the answers, with a yes to each question that is new.
+/// An older file is not asked about writes that happen twice. Returns the answers with a yes to
+/// each such question, and adds a note for it.
 UserAnswers note_newer_questions(const StoredRun& run, const CampaignResult& campaign,
                                  Summary& summary) {
     UserAnswers answers = run.setup.claims;

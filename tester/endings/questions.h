@@ -34,7 +34,8 @@ struct ClaimInfo {
     std::string_view names;
     /// A yes to this makes the claim true.
     std::string_view question = "Is this intended?";
-    /// With a file from before this generation of faults, the question is only a note.
+    /// The generation of faults that added the question. With an older file, most such questions
+    /// are only notes, but `best_effort` is still asked.
     int generation = 5;
 };
 
