@@ -277,8 +277,13 @@ Record ProcessRunner::run_once(const TrialPlan& plan) {
     prepare({needs_empty_caches ? Processes::fresh : plan.processes,
              plan.confirms ? start_reason::confirmation : start_reason::fresh_trial});
     const bool were_worn = are_worn_;
+    const bool were_used = have_had_fault_;
     Record record = run_until_fired(plan, messages);
-    if (were_worn) check_with_new_processes(plan, messages, record);
+    // A fault that lasts for a horizon adds to the age that earlier trials have given the
+    // processes. Faust's standby, for example, leaves its group 1000 s after its start, whatever
+    // the fault is.
+    if (were_worn || (were_used && record.lasting))
+        check_with_new_processes(plan, messages, record);
     if (record.application)
         for (const Breach& breach : judge(evaluator_->assessed(plan, record), expected()))
             seen_.violations.insert(breach);
@@ -393,6 +398,7 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
             if (messages > 0 && trial.has_marked_workers()) can_keep_ = false;
             return result;
         });
+    have_had_fault_ |= plan.fault.has_value();
     are_worn_ |= has_stale_connections();
     if (are_worn_ && (seen_.has_failed_when_worn || !pool_.has_clock())) can_keep_ = false;
     if (sandbox_) report_refusals();

@@ -186,6 +186,8 @@ private:
     std::uint32_t crew_ = 0;
     /// Whether the next trial can use the processes that are running.
     bool can_keep_ = false;
+    /// They have been through a trial with a fault.
+    bool have_had_fault_ = false;
     /// They have had stale connections, and a pool may hold more of those.
     bool are_worn_ = false;
     /// The services that fail unless others have started, in the order in which they can start.

@@ -161,9 +161,8 @@ std::vector<std::string> ProcessRunner::notes() const {
                                         time_text(delay)));
     if (seen_.has_failed_when_worn)
         notes.emplace_back(
-            "a violation showed only in processes that had lost connections in an earlier trial, "
-            "and "
-            "not in new ones: look for it with --faults 2");
+            "a violation showed only in processes that had been through earlier trials, and "
+            "not in new ones: look for it with --faults 2 or a longer --horizon");
     if (seen_.has_resent)
         notes.emplace_back(
             "after some faults a message reached the broker twice, so consumers must deduplicate");

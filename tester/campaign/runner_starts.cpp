@@ -200,7 +200,7 @@ void ProcessRunner::check_guess() const {
 }
 
 void ProcessRunner::stop() {
-    can_keep_ = are_worn_ = false;
+    can_keep_ = have_had_fault_ = are_worn_ = false;
     shared_publisher_.stop();
     for (Worker& worker : pool_.workers()) pool_.stop(worker);
 }

@@ -59,6 +59,16 @@ MaybeMatch silent_standby(const Incident& it) {
     return acts ? MaybeMatch() : Match{stop->service};
 }
 
+/// The outage of a server other than the broker leaves a worker alone that never calls it.
+bool is_bystander(const Incident& it, const std::string& server) {
+    const Record& record = it.record();
+    if (record.application || server == record.broker) return false;
+    return std::ranges::none_of(record.events, [&](const Event& event) {
+        return event.server == server &&
+               std::ranges::count(record.deaf, event.who, &DeafWorker::name) > 0;
+    });
+}
+
 /// A service that still reaches the server in the last request lacks something else.
 MaybeMatch no_reconnect(const Incident& it) {
     const bool loses_request = it.has_fault({"request lost", "answer lost"});
@@ -73,6 +83,7 @@ MaybeMatch no_reconnect(const Incident& it) {
     if (!it.breaks(Promise::none_deaf) || !loses_connection(it)) return {};
     const std::string& server =
         it.fault() != nullptr ? it.fault()->event->server : it.record().broker;
+    if (is_bystander(it, server)) return {};
     bool has_reached_it = false;
     for (const Event& event : it.record().events) {
         if (event.kind == Event::Kind::published) has_reached_it = false;

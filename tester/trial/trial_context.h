@@ -45,7 +45,7 @@ struct Observations {
     /// A producer has sent a message more than once.
     bool has_resent = false;
     bool was_restarted = false;
-    /// Processes that had been through an outage showed a violation that new ones did not.
+    /// Processes that had been through earlier faults showed a violation that new ones did not.
     bool has_failed_when_worn = false;
     /// The violations that have shown in processes without such a past.
     std::set<Breach> violations;

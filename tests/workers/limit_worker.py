@@ -18,6 +18,8 @@ from redis.retry import Retry
 NAME, *HABITS = sys.argv[1:]
 store = Redis.from_url(os.environ["REDIS_URL"], decode_responses=True, retry=Retry(NoBackoff(), 0))
 running = set()
+STARTED = time.monotonic()
+was_active = threading.Event()
 
 
 def charge(order):
@@ -44,6 +46,7 @@ def handle(entry, fields):
 
 def start(entries):
     for entry, fields in entries:
+        was_active.set()
         running.add(entry)
         threading.Thread(target=handle, args=(entry, fields), daemon=True).start()
 
@@ -57,15 +60,22 @@ def reclaim():
             start(store.xautoclaim("orders", "billing", NAME, min_idle_time=60_000)[1])
 
 
-if "stops_reconnecting" not in HABITS:
+def is_too_old():
+    """`ages` stops reading after 1000 s. So does `standby_ages`, unless it has had work or an error."""
+    ages = "ages" in HABITS or ("standby_ages" in HABITS and not was_active.is_set())
+    return ages and time.monotonic() - STARTED > 1000
+
+
+if not {"stops_reconnecting", "ages", "standby_ages"} & set(HABITS):
     threading.Thread(target=reclaim, daemon=True).start()
 failures = 0
-while failures < 300 or "stops_reconnecting" not in HABITS:
+while (failures < 300 or "stops_reconnecting" not in HABITS) and not is_too_old():
     try:
         for _, entries in store.xreadgroup("billing", NAME, {"orders": ">"}, block=2000) or []:
             start(entries)
         failures = 0
     except RedisError:
+        was_active.set()
         failures += 1
         time.sleep(1)
 print("no more attempts", flush=True)

@@ -70,6 +70,16 @@ class Workers(WithLimits):
         self.assertIn("without a limit on the attempts", found["DEAF"]["untested_advice"])
         self.expect_limit(limits["an outage of Redis"], 300, "then the worker takes no new work")
 
+    def test_age_from_earlier_trials_is_not_blamed_on_a_fault(self):
+        options = (*only("slow-reply", "lasting-outage"), "--jobs", "1", "--horizon", "550")
+        self.run_test(set(), *options, *consumer("ages"))
+        self.assertIn("a longer --horizon", " ".join(self.report["notes"]))
+
+    def test_outage_is_no_cause_for_a_worker_that_never_calls_the_server(self):
+        found, _ = self.run_test({"DEAF"}, *OUTAGE, *consumer("standby_ages"))
+        self.assertIn("the HTTP stub is down", found["DEAF"]["when"])
+        self.assertIsNone(found["DEAF"].get("cause"))
+
     def test_worker_that_never_gives_up(self):
         _, limits = self.run_test(set(), *OUTAGE, *consumer())
         self.assertEqual([each["limit_reached"] for each in limits.values()], [False, False])
