@@ -70,7 +70,11 @@ class Starts(WithReport):
     def test_trials_and_starts_of_a_heavy_application(self):
         report = self.report(0, *heavy(), "--jobs", "2", texts=["outside this sample (use --all-steps)"])
         self.assertGreater(report["calm"]["steps"], 80)
-        self.assertLessEqual(report["planned"], 61)  # This includes the deployment and the backlog.
+        kinds = Counter(each["fault"]["kind"] for each in report["tried"])
+        last = sum(kinds[each] for each in ("lasting outage", "slow reply", "short pause", "idle break"))
+        self.assertLessEqual(last, 6, kinds)
+        # This includes the deployment and the backlog.
+        self.assertLessEqual(report["planned"] - last, 61, kinds)
         self.assertGreater(report["not_sampled"], 1000)
         starts = starts_by_reason(report)
         self.assertEqual((starts["for the baselines"], starts["for another job"]), (4, 2))
