@@ -70,7 +70,8 @@ Path LocalPaths::working_folder(const Container& container, const Project& proje
 std::optional<Path> LocalPaths::local_path(const std::string& path) const {
     if (auto local = mounted_path(container_.stage.mounts, path)) return local;
     const Path& workdir = container_.stage.workdir;
-    return workdir == "/" ? std::nullopt : mounted_path({{folder_, workdir}}, path);
+    if (workdir == "/") return {};
+    return mounted_path({{folder_, workdir}}, path);
 }
 
 std::string LocalPaths::relative(const Path& local) const {
