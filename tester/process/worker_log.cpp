@@ -76,8 +76,13 @@ std::vector<std::string> failure_lines(std::string_view output) {
     constexpr std::size_t searched_bytes = 65'536;
     constexpr std::size_t longest_line = 400;
     constexpr std::ptrdiff_t shown = 3;
-    const std::string plain =
-        without_colours(output.substr(output.size() - std::min(output.size(), searched_bytes)));
+    if (output.size() > searched_bytes) {
+        output.remove_prefix(output.size() - searched_bytes);
+        // The first line has lost its start.
+        if (const std::size_t end = output.find('\n'); end < output.size() - 1)
+            output.remove_prefix(end + 1);
+    }
+    const std::string plain = without_colours(output);
     std::vector<std::string> lines;
     for (std::size_t at = 0; at < plain.size();) {
         const std::size_t end = std::min(plain.find('\n', at), plain.size());

@@ -30,5 +30,11 @@ TEST(FailureLines, AreOtherwiseTheLastLinesWithoutColours) {
     EXPECT_THAT(failure_lines(""), ElementsAre());
 }
 
+TEST(FailureLines, ShowNoPartOfALineFromALongLog) {
+    std::string log;
+    while (log.size() < 100'000) log += "Error: the connection is lost\n";
+    EXPECT_THAT(failure_lines(log), ElementsAre("Error: the connection is lost"));
+}
+
 }  // namespace worker_log_test
 }  // namespace redeliver::tester
