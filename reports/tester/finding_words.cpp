@@ -9,6 +9,7 @@
 #include "reports/tester/race_words.h"
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
+#include "tester/history/held_request.h"
 #include "tester/topology/setup.h"
 
 namespace redeliver::reports {
@@ -60,7 +61,8 @@ std::string server_of(const tester::Step& step, const Record& record) {
 
 /// The sentence for a fault, with `{}` for its step.
 std::string_view pattern_of(const tester::PlannedFault& planned, const tester::Finding& finding) {
-    if (planned.fault.name == "killed late" && finding.breach.promise == Promise::none_lost)
+    if (planned.fault.name == "killed late" && finding.breach.promise == Promise::none_lost &&
+        !tester::has_given_up_request(finding.record))
         return "the committed offset moves past it while {} is under way, and then its worker is "
                "killed";
     // No second attempt came.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tester/causes/cause_table.h"
+#include "tester/history/held_request.h"
 
 namespace redeliver::tester {
 namespace {
@@ -111,7 +112,8 @@ MaybeMatch ack_before_work(const Incident& it) {
     if (ack == nullptr || !is_gone_unfinished(it)) return {};
     // After an error, a later acknowledgement is a reaction to it. A killed process has not
     // reacted.
-    const bool is_killed = it.has_fault({"killed late", "killed before", "killed after"});
+    const bool is_killed = it.has_fault({"killed late", "killed before", "killed after"}) &&
+                           !has_given_up_request(it.record());
     if (ack->index > it.fault()->index && !is_killed) return {};
     const Actions undone = it.undone();
     if (!undone.empty() && undone.front()->traits.is_unconfirmed && ack->index > it.fault()->index)

@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "tester/history/held_request.h"
+
 namespace redeliver::tester {
 namespace {
 
@@ -99,9 +101,10 @@ bool Incident::has_stopped() const {
 }
 
 bool Incident::is_error() const {
-    return fault_ != nullptr && !has_stopped() &&
-           has_fault({"request lost", "answer lost", "failed", "failed in part", "memory full",
-                      "short outage", "long outage"});
+    if (fault_ == nullptr) return false;
+    if (has_given_up_request(record()) && plan().then.empty()) return true;
+    return !has_stopped() && has_fault({"request lost", "answer lost", "failed", "failed in part",
+                                        "memory full", "short outage", "long outage"});
 }
 
 bool Incident::is_during_hold(const Action& action) const {

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "sim/ensure.h"
+#include "tester/history/held_request.h"
 #include "tester/trial/fault_controls.h"
 
 namespace redeliver::tester {
@@ -324,6 +325,9 @@ void Injector::release_request() {
         }
         return;
     }
+    if (const Gate::Connection* const connection = trial_.gate.find(held.connection);
+        connection == nullptr || connection->has_left)
+        timeline_.log(Event::Kind::other_fault, worker.name, held.message, given_up_event);
     timeline_.log(Event::Kind::crashed, worker.name, held.message, "is killed");
     supervisor_.restart(worker);
 }

@@ -137,6 +137,13 @@ def hangs_after_error():
         commit(record)
 
 
+def commits_after_timeout():
+    socket.setdefaulttimeout(3)
+    for record in records():
+        try_to_charge(record)
+        commit(record)
+
+
 def marks_in_redis_first():
     store = redis.Redis.from_url(os.environ["REDIS_URL"])
     for record in records():

@@ -76,6 +76,11 @@ class Verdicts(WithKafka):
     def test_loop_that_hangs_behind_heartbeats(self):
         self.gives(1, ["DEAF"], *ONE, *FAILED, "--first", *consumer("hangs_after_error"))
 
+    def test_commit_after_a_timeout_is_no_commit_during_the_work(self):
+        texts = ["LOST", "goes on after an error at POST /charges", "does not get through for a while"]
+        output = self.gives(1, texts, *ONE, *KILLED_LATE, *consumer("commits_after_timeout"))
+        self.assertNotIn("is under way", output)
+
     def test_redis_beside_kafka(self):
         self.gives(1, ["LOST", "SET"], *ONE, *KILLED_AFTER, "--first", *consumer("marks_in_redis_first"))
 
