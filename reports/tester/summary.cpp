@@ -312,7 +312,10 @@ std::string delay_text(const tester::Finding& slowest) {
     if (slowest.delay() < std::chrono::seconds{1})
         return slowest.record.application ? "under 1 s for all work that took effect"
                                           : "under 1 s for every message that took effect";
-    return fmt::format("up to {}, when {}", tester::time_text(slowest.delay()), cause_of(slowest));
+    // Only --within keeps the jumps too short to matter.
+    const bool is_coarse = slowest.record.has_worker_clock && !slowest.record.within;
+    return fmt::format("up to {}, when {}{}", tester::time_text(slowest.delay()), cause_of(slowest),
+                       is_coarse ? " (clock jumps may have added to it)" : "");
 }
 
 }  // namespace

@@ -509,12 +509,15 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
             tried.assumptions = record.application->assumptions;
             tried.has_failed_request = !record.application->request_failure.empty();
         }
+        // The limit of a lasting fault says what has become of its job.
         for (const auto& [message, place] : record.given_up)
-            tried.tolerated.insert(
-                place.empty()
-                    ? "a job that keeps failing is dropped, and redeliver sees no record of that"
-                    : fmt::format("a job that keeps failing is given up, with a record in '{}'",
-                                  masked(place)));
+            if (!record.only_measures())
+                tried.tolerated.insert(
+                    place.empty()
+                        ? "a job that keeps failing is dropped, and redeliver sees no record of "
+                          "that"
+                        : fmt::format("a job that keeps failing is given up, with a record in '{}'",
+                                      masked(place)));
         const auto is_known = [&](const Breach& breach) { return plan_.known.has(breach, trial); };
         if (const std::vector<Breach> older = older_breaches(record, plan_.expected, is_known);
             !older.empty()) {

@@ -129,10 +129,9 @@ void LimitWatch::finish() {
     if (server_ == nullptr) return;
     if (trial_.faults.open_end) end(FaultEnd::horizon);
     if (call_ || trial_.progress.steps > steps_at_end_) return;
-    std::optional<LastingFault::Time>& last = trial_.record.lasting.value().last_attempt;
-    last = last_step_;
-    if (last_connect_ && !has_new_connects() && (!last || last_connect_->measured > last->measured))
-        last = last_connect_;
+    // A step after the last attempt to connect, such as the acknowledgement, cannot save the work.
+    trial_.record.lasting.value().last_attempt =
+        last_connect_ && !has_new_connects() ? last_connect_ : last_step_;
 }
 
 }  // namespace redeliver::tester

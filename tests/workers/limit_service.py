@@ -46,6 +46,12 @@ def poll(most_attempts=None):
             time.sleep(10)
 
 
+def poll_until_error():
+    with contextlib.suppress(psycopg.Error):
+        poll()
+    time.sleep(10**8)
+
+
 def listen():
     """A notification brings a job at once, and a poll after a minute."""
     keepalives = {"keepalives_idle": 60} if IS_RIGHT else {"keepalives": 0}
@@ -125,6 +131,7 @@ ROLES = {
     "stands_by": stand_by,
     "parks": lambda: poll(None if IS_RIGHT else 30),
     "deletes": lambda: poll(30),
+    "never_reconnects": poll_until_error,
     "listens": listen,
     "leads": lead,
     "reports": report_regularly,

@@ -31,6 +31,7 @@ def charge(order):
             urllib.request.urlopen(call, timeout=600).close()
             return True
         if attempt == 8 and {"drops", "dead_letters"} & set(HABITS):
+            time.sleep(128 if "sleeps_last" in HABITS else 0)
             break
         time.sleep(min(2**attempt, 128))
     return False

@@ -65,6 +65,10 @@ class Workers(WithLimits):
         self.assertIn("the HTTP stub is down for 2 hours", found["LOST"]["when"])
         self.expect_limit(limits[STUB], 255, "then the message is lost")
 
+    def test_sleep_after_the_last_attempt_is_no_part_of_the_limit(self):
+        _, limits = self.run_test(set(), *OUTAGE, *consumer("dead_letters", "sleeps_last"))
+        self.expect_limit(limits[STUB], 255, "then the message ends up in 'dead-letters'")
+
     def test_worker_that_stops_reconnecting(self):
         found, limits = self.run_test({"DEAF"}, *OUTAGE, *consumer("stops_reconnecting"))
         self.assertIn("without a limit on the attempts", found["DEAF"]["untested_advice"])
@@ -109,6 +113,10 @@ class Applications(WithLimits):
         found, limits = self.run_test({"LOST"}, *OUTAGE, *application("deletes"))
         self.assertIn("is down for 2 hours", found["LOST"]["when"])
         self.expect_limit(limits[STUB], 290, "then the work is lost")
+
+    def test_waiting_job_of_a_deaf_service_is_not_called_dropped(self):
+        self.run_test({"DEAF"}, *OUTAGE, *application("never_reconnects"))
+        self.assertNotIn("is dropped", " ".join(self.report["notes"]))
 
     def test_relay_that_never_gives_up(self):
         _, limits = self.run_test(set(), *OUTAGE, *application("parks", "right"))
