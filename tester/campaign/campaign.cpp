@@ -39,6 +39,16 @@ bool only_lacks(const Record& record, const Step& step, const Baseline& baseline
            !record.traits.contains(step) && std::ranges::all_of(record.steps, is_known);
 }
 
+/// Only an idle worker claims a message. With several messages all workers may be busy, and a
+/// claim then depends on which finishes first, so a trial with one message comes first. The trial
+/// with all of them shows a message that grows old while it waits in a batch.
+std::vector<TrialPlan> trials_with_running_clock(const Effects& expected) {
+    const TrialPlan with_all = {.clock = Clock::runs};
+    const bool has_several = expected.upper_bound(1) != expected.end();
+    if (!has_several) return {with_all};
+    return {{.clock = Clock::runs, .is_single = true}, with_all};
+}
+
 }  // namespace
 
 bool Campaign::make_plan(const std::function<void(Record& first)>& inspect) {
@@ -52,11 +62,11 @@ bool Campaign::make_plan(const std::function<void(Record& first)>& inspect) {
     result_.baseline = find_injection_points(run_and_keep, result_.calm);
     for (const auto& [trial, record] : others)
         if (trial.idle_for.count() == 0 && check_without_faults(trial, record)) return false;
-    if (plan_.is_hasty()) {
-        const TrialPlan hasty = {.clock = Clock::runs};
-        check_without_faults(hasty, run_(hasty));
-        if (has_enough()) return false;
-    }
+    if (plan_.is_hasty())
+        for (const TrialPlan& trial : trials_with_running_clock(plan_.expected)) {
+            check_without_faults(trial, run_(trial));
+            if (has_enough()) return false;
+        }
     if (plan_.may_retry_without_key && changes_existing_rows(result_.calm))
         plan_.faults.push_back(Fault::request_retried);
     auto singles = plan_singles(result_.baseline.points, plan_.faults, plan_.expected);

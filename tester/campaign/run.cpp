@@ -29,16 +29,26 @@ Result repeated_after_error_at_start(Listener& listener, const std::function<Res
 void replay(const Case& recorded, RunContext& context, Result& result) {
     // The trials without faults show what an idle worker and a finished message look like.
     const auto run = [&](const TrialPlan& plan) { return context.runner().run(plan); };
-    const TrialPlan plan = {.fault = recorded.fault,
-                            .then = recorded.then,
-                            .processes = Processes::fresh,
-                            .clock = recorded.clock,
-                            .confirms = true};
+    const auto violations_in = [&](const Record& record) {
+        return judge(record, context.runner().alone().expected());
+    };
+    TrialPlan plan = {.fault = recorded.fault,
+                      .then = recorded.then,
+                      .processes = Processes::fresh,
+                      .clock = recorded.clock,
+                      .confirms = true};
     Record record = run({.processes = Processes::fresh});
     if (has_single_message(plan)) find_injection_points(run, record);
     if (plan.fault || plan.clock == Clock::runs) record = run(plan);
+    // A case cannot say that its trial left out the poison and the other inputs, which may keep all
+    // workers too busy to claim.
+    if (plan.clock == Clock::runs && !plan.fault && message_count_of(recorded.setup) > 1 &&
+        violations_in(record).empty()) {
+        plan.is_single = true;
+        record = run(plan);
+    }
     context.runner().stop();
-    result.replay = {plan, record, judge(record, context.runner().alone().expected())};
+    result.replay = {plan, record, violations_in(record)};
 }
 
 Result run_in(const Options& options, RunContext& context) {

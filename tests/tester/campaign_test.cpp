@@ -365,6 +365,25 @@ TEST(WorkerCampaign, TriesNoFaultWhereSlowWorkIsEnoughOfAFinding) {
     EXPECT_EQ(result.planned, 0u);
 }
 
+TEST(WorkerCampaign, FindsAnEarlyClaimWithOneMessageOrInABatch) {
+    for (const bool needs_idle_worker : {true, false}) {
+        const auto run = [&](const TrialPlan& plan) {
+            Record record;
+            record.effects = both_once;
+            if (plan.clock == Clock::runs && plan.is_single == needs_idle_worker)
+                record.taken.push_back({1, "worker-1", "worker-2"});
+            return record;
+        };
+        const CampaignPlan plan{.expected = both_once, .is_hasty = [] { return true; }};
+        CampaignResult result;
+        try_every_fault(
+            run, plan, [](const Record&) {}, result);
+        ASSERT_EQ(result.findings.size(), 1u);
+        EXPECT_EQ(result.findings.front().plan.is_single, needs_idle_worker);
+        EXPECT_EQ(result.findings.front().hits, result.findings.front().tries);
+    }
+}
+
 TEST(WorkerCampaign, TriesAFindingLessOftenWhereThatTakesLong) {
     const PlannedFault culprit = {{"XACK", 2}, Fault::killed_before};
     Pretended workers;
