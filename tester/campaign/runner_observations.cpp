@@ -112,6 +112,11 @@ Usage ProcessRunner::usage(const Baseline& baseline) const {
         usage.own_gaps.push_back({.kind = Gap::Kind::faults,
                                   .text = "faults at writes that are no step: " + listed(writes),
                                   .limits_result = true});
+    if (seen_.has_failed_when_worn)
+        usage.own_gaps.push_back(
+            {.kind = Gap::Kind::faults,
+             .text = "processes that are old or have had several faults, which showed a violation",
+             .limits_result = true});
     if (!unparsed().empty())
         usage.own_gaps.push_back(
             {.kind = Gap::Kind::servers, .text = unparsed(), .prevents_pass = true});

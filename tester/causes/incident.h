@@ -53,7 +53,8 @@ public:
     std::string service() const;
     /// The process with the fault was killed, or has exited.
     bool has_stopped() const;
-    /// The fault makes a request fail, and leaves the process alone.
+    /// The fault makes a request fail, and leaves the process alone. A kill counts too if the
+    /// worker had given up its held request before, because it has then reacted to a timeout.
     bool is_error() const;
     /// Whether this came while the fault held its attempt.
     bool is_during_hold(const Action& action) const;
