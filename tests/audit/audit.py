@@ -145,9 +145,11 @@ def set_words(values: list) -> str:
 
 def row(hole: dict, result: dict) -> list:
     faults = "single faults" if hole["strategy"] == "enumerate" else "random trials"
-    broke = (
-        f"`{hole['promise']}` in {number(result['violated'])} of {number(result['tried'])} {faults}"
-    )
+    when = f"in {number(result['violated'])} of {number(result['tried'])} {faults}"
+    # `explore` stops after its first trial if the design fails without a fault.
+    if hole["strategy"] == "enumerate" and result["tried"] == 1:
+        when = "without any fault"
+    broke = f"`{hole['promise']}` {when}"
     return [
         f"**{hole['title']}.** {hole['hole']}",
         f"{hole['mended']} {set_words(hole['repair'])}",
