@@ -199,6 +199,24 @@ public:
             replaces ? says + ", in place of the mark" : says);
     }
 
+    /// A crash after the mark makes the next attempt skip the work. The mark can go only if all
+    /// that it guards is safe to repeat.
+    void keys_in_place_of_mark() {
+        const std::size_t mark = find([&](const Step& step) { return is_duplicate_filter(step); });
+        WrittenSteps changed = written_;
+        bool has_call = false;
+        for (std::size_t at = mark + 1; at < end_; ++at) {
+            if (!can_be_repeated_with_key(steps_[at])) return;
+            if (steps_[at].verb != Verb::call) continue;
+            set_option(changed[at], "key", text_value("message"));
+            has_call = true;
+        }
+        if (has_call)
+            add(part(0, mark) + slice(changed, mark + 1, end_),
+                "send the message's id as an idempotency key, in place of the mark " +
+                    steps_[mark].name);
+    }
+
     void outbox() {
         if (handler_.trigger == Trigger::rows) return;
         for (std::size_t at = 0; at < end_; ++at) {
@@ -292,6 +310,14 @@ private:
                    return step.name == mark.name &&
                           (step.verb == Verb::mark || step.verb == Verb::unmark);
                }) == 1;
+    }
+
+    bool can_be_repeated_with_key(const Step& step) const {
+        if (has_error_branch(step) || (has_branch(step) && !only_answers(step.if_exists)))
+            return false;
+        if (step.verb == Verb::call) return design_.services[step.target].honours_keys;
+        if (step.verb == Verb::insert) return design_.tables[step.target].is_unique;
+        return step.verb == Verb::work || is_answer(step);
     }
 
     /// The position after the last step that can join a transaction. A branch cannot, because it
@@ -394,8 +420,8 @@ std::vector<scenarios::Redesign> step_repairs(const Design& design) {
     for (const auto repair :
          {&StepRepairs::acknowledge_last, &StepRepairs::accept_deleted_row,
           &StepRepairs::wait_for_lock, &StepRepairs::one_transaction, &StepRepairs::inbox,
-          &StepRepairs::outbox, &StepRepairs::report_failures, &StepRepairs::retry_failed_work,
-          &StepRepairs::record_before_acting})
+          &StepRepairs::keys_in_place_of_mark, &StepRepairs::outbox, &StepRepairs::report_failures,
+          &StepRepairs::retry_failed_work, &StepRepairs::record_before_acting})
         for (const StepList& list : lists) (StepRepairs(design, list, all).*repair)();
     for (const Handler& handler : design.handlers)
         for (std::size_t at = 0; at + 1 < handler.steps.size(); ++at)

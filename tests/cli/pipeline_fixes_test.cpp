@@ -32,6 +32,7 @@ TEST(PipelineFixes, TheFirstIsSoundAndTheCauseIsNamed) {
              {"retry-storm", "fewer tries", "'call payments' fails"},
              {"stale-lock", "try again later", "already marked as lock"},
              {"expired-lock", "idempotency key", "has expired"},
+             {"mark-first", "key, in place of the mark seen", "already marked as seen"},
              {"fan-in", "use an outbox", "already marked as fired"},
              {"dual-write", "use an outbox", "on_error runs: reply"},
              {"stale-write", "one consumer at a time; and in sync, add an inbox", "sent later"}}) {
@@ -103,6 +104,16 @@ TEST(PipelineFixes, NoneIsOfferedWhereNoRepairFits) {
     const Json changes = explained("validation")["variations"];
     EXPECT_THAT(changes["passing"], IsEmpty());
     EXPECT_THAT(changes["partial"], IsEmpty());
+}
+
+TEST(PipelineFixes, AMarkStaysIfWhatItGuardsCannotBeRepeated) {
+    for (const char* const setting :
+         {"services.mail.honours_keys=false", "tables.welcomed=plain"}) {
+        const Json document =
+            Json::parse(command({"explain", "mark-first.json", "--set", setting, "--json"}).out);
+        EXPECT_THAT(document["sentences"].dump(), HasSubstr("already marked as seen"));
+        EXPECT_THAT(document["variations"].dump(), Not(HasSubstr("in place of the mark seen")));
+    }
 }
 
 TEST(PipelineFixes, ADeleteTakesARoomBack) {
