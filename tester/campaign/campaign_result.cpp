@@ -118,6 +118,9 @@ std::vector<EndingGroup> grouped_endings(const std::vector<EndingGroup>& endings
 }
 
 std::vector<Limit> limits_in(const CampaignResult& result) {
+    // What goes wrong without any fault would be blamed on the length of the fault.
+    if (std::ranges::any_of(result.findings, [](const Finding& each) { return !each.plan.fault; }))
+        return {};
     const auto is_deaf = [](const Tried& tried) {
         return std::ranges::count(tried.breaches, Promise::none_deaf, &Breach::promise) > 0;
     };

@@ -384,6 +384,15 @@ TEST(WorkerCampaign, FindsAnEarlyClaimWithOneMessageOrInABatch) {
     }
 }
 
+TEST(WorkerCampaign, StatesNoLimitOfAWorkerThatFailsWithoutAFault) {
+    CampaignResult result;
+    result.tried.emplace_back().limit = Limit{.fault = "a slow POST /charges"};
+    result.findings.emplace_back().plan.fault = PlannedFault{{"XACK", 1}, Fault::killed_before};
+    EXPECT_EQ(limits_in(result).size(), 1u);
+    result.findings.emplace_back().plan.clock = Clock::runs;
+    EXPECT_EQ(limits_in(result).size(), 0u);
+}
+
 TEST(WorkerCampaign, TriesAFindingLessOftenWhereThatTakesLong) {
     const PlannedFault culprit = {{"XACK", 2}, Fault::killed_before};
     Pretended workers;
