@@ -63,5 +63,10 @@ if [[ $2 == node ]]; then
     options=(--message 'order=o-{n} cents=999')
     poison=(--poison 'order=x-{n} cents=none')
     worker=(node worker.mjs)
+else
+    # The case has the poison too, and its replay must still show what only a single message shows.
+    judge steals_when_quiet 1 TAKEN --first "${poison[@]}"
+    options=(--case out/taken-o-2.json)
+    judge steals_when_quiet 1 TAKEN
 fi
 judge_all

@@ -29,6 +29,7 @@ MISTAKES = """
     begins_once         notes that it makes the group, makes it, and never looks whether it is there
     short_threshold     claims what others are still at work on
     steals              the same, however short they have had it
+    steals_when_quiet   the same, but not while the stream has several messages
     deletes_consumer    at SIGTERM, with what it has not done yet
     ends_when_cut       with the first connection that is lost
     gives_up_early      sets aside what it begins for the third time, whoever was to blame
@@ -85,7 +86,7 @@ class Worker:
             return self.set_aside(number, order)
         if self.has("acknowledges_first"):
             self.group.acknowledge(number)
-        if self.mistake in ("short_threshold", "steals"):
+        if self.mistake in ("short_threshold", "steals", "steals_when_quiet"):
             time.sleep(0.1)
         if self.has("marks_first") and not self.redis("SET", "seen:" + order, 1, "NX", "EX", 86400):
             pass
@@ -134,6 +135,8 @@ class Worker:
         if self.mistake not in ("reads_only_new", "claims_by_timer"):
             usual = os.environ.get("THRESHOLD_MS", 30000)
             threshold = {"short_threshold": 10, "steals": 0, "one_leads": 0}.get(self.mistake, usual)
+            if self.has("steals_when_quiet") and self.redis("XLEN", "orders") <= 1:
+                threshold = 10
             self.do_all(self.group.claim(threshold))
         return self.do_all(self.group.read(">", "BLOCK", 2000))
 
