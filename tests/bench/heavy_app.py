@@ -82,7 +82,8 @@ def notify(key):
             os.environ["REDELIVER_SERVICE_URL"] + "/inbox", name.encode(), {"Idempotency-Key": name}
         )
         try:
-            urllib.request.urlopen(call, timeout=10).close()
+            # A retry just as an overlap ends would make the number of trials depend on timing.
+            urllib.request.urlopen(call, timeout=60).close()
         except OSError:
             if MISTAKE != "last_of_loop" or follower < FOLLOWERS:
                 raise

@@ -78,7 +78,8 @@ class Starts(WithReport):
         self.assertGreater(report["not_sampled"], 1000)
         starts = starts_by_reason(report)
         self.assertEqual((starts["for the baselines"], starts["for another job"]), (4, 2))
-        self.assertLessEqual(starts.total(), 25, starts)
+        # Each short pause starts a second replica, and their number has its own limit above.
+        self.assertLessEqual(starts.total() - kinds["short pause"], 24, starts)
         self.review_agrees(report)
 
     def test_service_that_needs_another_fails_only_once(self):
