@@ -66,7 +66,9 @@ if [[ $2 == node ]]; then
 else
     # The case has the poison too, and its replay must still show what only a single message shows.
     judge steals_when_quiet 1 TAKEN --first "${poison[@]}"
+    usual=("${options[@]}")
     options=(--case out/taken-o-2.json)
     judge steals_when_quiet 1 TAKEN
+    options=("${usual[@]}")
 fi
 judge_all
