@@ -15,7 +15,14 @@ import (
 type lateErrors struct{ net.Conn }
 
 func (socket lateErrors) Read(buffer []byte) (int, error) {
-	count, err := socket.Conn.Read(buffer)
+	return late(socket.Conn.Read(buffer))
+}
+
+func (socket lateErrors) Write(buffer []byte) (int, error) {
+	return late(socket.Conn.Write(buffer))
+}
+
+func late(count int, err error) (int, error) {
 	if err != nil {
 		time.Sleep(500 * time.Millisecond)
 	}
