@@ -9,17 +9,20 @@ This folder is frozen: what is in it never changes, but more can come.
     payments/       the same, with a system of its own and GoogleTest
     systems/        the same, with a system on each simulated broker, and a broker that is written with part.h
     helpers/        programs that use the Python and npm packages; they run with the sources in packaging/
-    workers/        workers and an application, with their worker files, cases, --accept and --answers files
+    workers/        workers and applications, with their worker files, cases, --accept and --answers files
     stories/        every story of the chat back end and some of each other system, as a user's own files
     cases/          cases that `run`, `explore` and `explain` wrote with --out
     traces/         traces that `report` wrote, in versions 2 to 5
     course/         lessons and course.json, as `course --copy-lessons` wrote them
     course-0.5/     the same of release 0.5, with a lesson on a pipeline
+    course-0.7/     lessons and course.json of release 0.7, in version 2
     class/          exercises that `lesson --exercise` handed out, with the students' answers
     journals/       journals of two shards, which every later build must refuse and leave as they are
     shards/         the same for `redeliver test --shard`: the files that `merge` reads
     journals-0.6/   journals of release 0.6, which only that build may merge or continue
     shards-0.6/     the same for the shards of a test
+    journals-0.7/   journals of release 0.7, which only that build may merge or continue
+    shards-0.7/     the same for the shards of a test
     evidence/       output folders of tested applications, with only the files that `review` reads
     links/          playground links from the # on, each with a story and a failing trial
     expected.json   what the released program said of each of them
@@ -32,6 +35,9 @@ In a command line under "answers", CASES stands for cases/ and RELEASED for this
 commands of which the last one is measured. An entry never gains fields or names: to record new ones, add
 the command line again with its options in another order. A command line under "reviews" runs in a copy of
 evidence/, in which accept/ holds the files of workers/accept/.
+
+No release wrote evidence 5. evidence/version-5 is from release 0.7, with its version set to 5 and without
+the members and kinds of fault that came later.
 
 The entries for applications and for --host need user and network namespaces.
 
@@ -71,6 +77,8 @@ NOWHERE = "no-such-thing"
 SHARD_WRITER = "4b986740fd38"
 # The commit of the build that wrote journals-0.6/ and shards-0.6/.
 RELEASE_0_6 = "4ac628598058"
+# The commit of the build that wrote journals-0.7/ and shards-0.7/.
+RELEASE_0_7 = "b9bc6c890a6f"
 # surface.json lists findings in this order, so add new ones at the end.
 FINDINGS = (
     "LOST", "TWICE", "STUCK", "TAKEN", "ENDED", "OVERTAKEN", "DEAF", "LATE", "HALF DONE", "DIFFERENT",
@@ -234,6 +242,10 @@ def review(program: Program, line: str) -> Answer:
         "causes": sorted(each["cause"] for each in report["findings"] if each.get("cause")),
         "questions": sorted(each["place"] for each in report.get("questions", [])),
         "operations": {each["name"]: each["outcome"] for each in report.get("operations", [])},
+        "limits": [
+            {key: each.get(key) for key in ("limit_reached", "seconds")}
+            for each in report.get("survives", [])
+        ],
     }
 
 
@@ -465,12 +477,16 @@ def main() -> int:
     if program.run("version", "--json").json().get("commit") != SHARD_WRITER:
         check(expected, "shards", {"version 2": partial(worker_shards, program)})
     journal_2 = partial(writer_only, program, "journals-0.6", RELEASE_0_6, 2)
+    journal_3 = partial(writer_only, program, "journals-0.7", RELEASE_0_7, 3)
     shards: dict[str, Callable[[], Answer]] = {
         "merge journal 2": partial(journal_2, "merge shards"),
         "continue journal 2": partial(
             journal_2, "explore locked-update --only crash --shard 1/2 --out shards"
         ),
         "merge shard 5": partial(writer_only, program, "shards-0.6", RELEASE_0_6, 5, "merge shards"),
+        "merge journal 3": partial(journal_3, "merge shards"),
+        "continue journal 3": partial(journal_3, "run four-promises --seeds 4 --shard 1/2 --out shards"),
+        "merge shard 6": partial(writer_only, program, "shards-0.7", RELEASE_0_7, 6, "merge shards"),
     }
     check(expected, "writer-only", shards)
     check(expected, "class", {each: partial(points, program, each) for each in ("ada", "grace")})
