@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <csignal>
 #include <exception>
 #include <new>
@@ -16,6 +17,7 @@
 #include "cli/interruption.h"
 #include "cli/output.h"
 #include "cli/shell_files.h"
+#include "cli/stale_reports.h"
 #include "cli/terminal.h"
 #include "cli/test_merge.h"
 #include "explore/trial/trial.h"
@@ -150,6 +152,11 @@ void occupy_closed_streams() {
         if (::fcntl(stream, F_GETFD) < 0) ::open("/dev/null", O_RDONLY);
 }
 
+bool is_a_verdict(ExitCode code) {
+    return code == ExitCode::as_expected || code == ExitCode::not_as_expected ||
+           code == ExitCode::inconclusive;
+}
+
 std::string typed(int argc, const char* const* argv) {
     std::string line = "redeliver";
     for (int i = 1; i < argc; ++i) line += " " + reports::shell_word(argv[i]);
@@ -174,8 +181,13 @@ int run_command_line(int argc, const char* const* argv) {
                     .err_look = look_in(err_surroundings),
                     .err_is_terminal = err_surroundings.is_terminal,
                     .typed = typed(argc, argv)};
+    const StaleReports stale_reports({argv + std::min(argc, 1), argv + argc});
     std::string complaint;
     const ExitCode code = attempt(argc, argv, streams, complaint);
+    if (const auto folder = is_a_verdict(code) ? std::nullopt : stale_reports.remove()) {
+        const std::string note = "removed the reports of an earlier run from " + folder->string();
+        complaint += complaint.empty() ? note : " (" + note + ")";
+    }
     if (!complaint.empty()) complain(complaint, err);
     return static_cast<int>(code);
 }
