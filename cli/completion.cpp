@@ -43,7 +43,8 @@ public:
             offer_commands();
         else if (const CommandInfo* const command = find_named(program_.commands, before_[0]))
             offer_after(*command, before_.subspan(1));
-        else if (before_[0].ends_with(".json") || before_[0].find('/') != std::string::npos)
+        else if (before_[0].ends_with(".json") || before_[0].ends_with(".jsonc") ||
+                 before_[0].find('/') != std::string::npos)
             offer_after(*find_named(program_.commands, "run"), before_);
         return fmt::format("{}\n{}", shell_adds_, lines_);
     }

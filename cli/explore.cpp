@@ -19,6 +19,7 @@
 #include "reports/campaign/exploration_suite.h"
 #include "reports/course/lesson_text.h"
 #include "reports/text/words.h"
+#include "scenarios/json/printable.h"
 #include "sim/fault_table.h"
 
 namespace redeliver::cli {
@@ -66,7 +67,7 @@ public:
     Explore(const ExploreOptions& options, Streams& streams)
         : options_(options),
           streams_(streams),
-          stories_(select_stories(options.stories, options.settings, Takes::stories)),
+          stories_(select_stories(options.stories, options.settings, streams.err, Takes::stories)),
           // A folder is a suite even with one story, so that the shape of its reports is stable.
           is_suite_(stories_.size() > 1 || is_folder(options.stories.front())),
           folder_(options.folder.value_or("")) {}
@@ -131,6 +132,8 @@ private:
             streams_.out.print(is_suite_
                                    ? suite_row(story.folder, name_width(), explored, streams_.look)
                                    : exploration_verdict(explored, streams_.look));
+            if (story.shares_name)
+                streams_.out.print("      from " + scenarios::printable(story.argument) + "\n");
             streams_.out.flush();
         }
         exploration.examine_violations(promises_to_explain(explored),

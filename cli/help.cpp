@@ -92,7 +92,7 @@ Examples:
   redeliver run orders
       run all stories of one system; 'redeliver list' shows the systems
   redeliver run stories/ findings/standard/31/case.json
-      run every story in a folder, and the trial that a case file stores
+      run every story in a folder and its subfolders, and the trial that a case file stores
   redeliver run standard --set worker.idle_threshold=5s --out findings
       change one setting; findings/report.html shows the results and links to each failure
   redeliver run --bugs --out findings

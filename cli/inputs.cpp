@@ -14,6 +14,7 @@
 #include "cli/files.h"
 #include "cli/program.h"
 #include "cli/story_search.h"
+#include "cli/suite_files.h"
 #include "explore/shrink/shrink.h"
 #include "explore/trial/judgement.h"
 #include "reports/text/words.h"
@@ -21,6 +22,7 @@
 #include "scenarios/format/codec.h"
 #include "scenarios/format/setting_list.h"
 #include "scenarios/json/nearest.h"
+#include "scenarios/json/printable.h"
 
 namespace redeliver::cli {
 
@@ -35,9 +37,10 @@ Scenario named_story(const std::string& name) {
             fmt::format("'{0}' is a system; name one of its stories ({1} list {0} shows them)",
                         name, program_name()));
     std::error_code none;
-    if (std::filesystem::exists(name + ".json", none))
-        throw UsageError(
-            fmt::format("there is no story '{}'; to use the file, write {}.json", name, name));
+    for (const std::string& file : {name + ".json", name + ".jsonc"})
+        if (std::filesystem::exists(file, none))
+            throw UsageError(
+                fmt::format("there is no story '{}'; to use the file, write {}", name, file));
     const std::string_view near = scenarios::json::nearest(name, scenarios::story_names());
     // A word of a name is a subject. A name that lacks its last letters is a typing mistake.
     constexpr std::size_t mistyped_letters = 2;
@@ -79,22 +82,21 @@ void refuse_what_does_not_fit(const std::string& argument, const Scenario& story
         static_cast<double>(*free) / gigabyte));
 }
 
-/// The files that a folder stands for, in the order of their names; any other argument as it is.
-std::vector<std::string> files_of(const std::string& argument) {
-    if (!is_folder(argument)) return {argument};
-    std::vector<std::string> files;
-    std::error_code failure;
-    for (std::filesystem::directory_iterator each(argument, failure), end; !failure && each != end;
-         each.increment(failure)) {
-        const std::string name = each->path().filename().string();
-        std::error_code none;
-        if (name.ends_with(".json") && !name.starts_with('.') && !each->is_directory(none))
-            files.push_back((std::filesystem::path(argument) / name).string());
-    }
-    if (failure) throw UsageError(fmt::format("cannot read {}: {}", argument, failure.message()));
-    if (files.empty()) throw UsageError(fmt::format("{}: this folder has no .json file", argument));
-    std::ranges::sort(files);
+/// Says what it skips. Throws UsageError if the folder has no story.
+SuiteFiles suite_of(const std::string& folder, Output& err) {
+    SuiteFiles files = suite_files_in(folder);
+    for (const std::string& file : files.skipped)
+        err.print("redeliver: skipped " + scenarios::printable(file) + "\n");
+    err.flush();
+    if (files.direct.empty() && files.found.empty())
+        throw UsageError(folder + ": this folder has no .json file, and no story in a subfolder");
     return files;
+}
+
+/// The same for all paths that lead to one file.
+std::filesystem::path real_path(const std::string& file) {
+    std::error_code ignored;
+    return std::filesystem::weakly_canonical(file, ignored);
 }
 
 Selected selected(const std::string& argument, const std::vector<std::string>& settings) {
@@ -145,22 +147,36 @@ const scenarios::SystemKind& system_with(const std::vector<std::string>& setting
 }
 
 void name_folders(std::vector<Selected>& stories) {
-    std::set<std::string> taken;
-    for (const Selected& story : stories) taken.insert(story.scenario.name);
+    std::multiset<std::string> names;
+    for (const Selected& story : stories) names.insert(story.scenario.name);
+    std::set<std::string> taken(names.begin(), names.end());
     std::map<std::string, std::size_t> last;
     for (Selected& story : stories) {
         const std::string& name = story.scenario.name;
         story.folder = name;
+        story.shares_name = names.count(name) > 1;
         if (++last[name] == 1) continue;
         while (!taken.insert(fmt::format("{}-{}", name, last[name])).second) ++last[name];
         story.folder = fmt::format("{}-{}", name, last[name]);
     }
 }
 
+/// Checks and completes the stories of one command.
+std::vector<Selected> completed(std::vector<Selected> stories) {
+    for (const Selected& each : stories)
+        if (!is_plain_name(each.scenario.name))
+            throw UsageError(fmt::format("{}: found the name '{}', allowed are a-z, 0-9 and -",
+                                         each.argument, each.scenario.name));
+    find_repairs(stories);
+    name_folders(stories);
+    return stories;
+}
+
 }  // namespace
 
 bool is_file(std::string_view argument) {
-    return argument.find('/') != std::string_view::npos || argument.ends_with(".json");
+    return argument.find('/') != std::string_view::npos || argument.ends_with(".json") ||
+           argument.ends_with(".jsonc");
 }
 
 bool is_folder(const std::string& argument) {
@@ -186,31 +202,38 @@ Selected selected_case(const std::string& argument, scenarios::Case recorded) {
 }
 
 std::vector<Selected> select_stories(const std::vector<std::string>& arguments,
-                                     const std::vector<std::string>& settings, Takes takes) {
+                                     const std::vector<std::string>& settings, Output& err,
+                                     Takes takes) {
     std::vector<Selected> stories;
+    std::vector<std::string> found;
     const auto select_all = [&](const std::vector<std::string_view>& names) {
         for (const std::string_view name : names)
             if (name != measuring_story) stories.push_back(selected(std::string(name), settings));
     };
     for (const std::string& argument : arguments) {
         const scenarios::SystemKind* const system = scenarios::find_system(argument);
-        if (system != nullptr && !is_folder(argument) && takes == Takes::systems) {
+        if (is_folder(argument)) {
+            const SuiteFiles files = suite_of(argument, err);
+            for (const std::string& file : files.direct)
+                stories.push_back(selected(file, settings));
+            found.insert(found.end(), files.found.begin(), files.found.end());
+        } else if (system != nullptr && takes == Takes::systems) {
             select_all(scenarios::story_names(*system));
-            continue;
+        } else {
+            stories.push_back(selected(argument, settings));
         }
-        for (const std::string& file : files_of(argument))
-            stories.push_back(selected(file, settings));
     }
+    // These come last, so that a story in a subfolder never takes the name of one that was named.
+    // `run stories stories/payments` must not run any of them twice.
+    std::set<std::filesystem::path> files;
+    for (const Selected& story : stories)
+        if (is_file(story.argument)) files.insert(real_path(story.argument));
+    for (const std::string& file : found)
+        if (files.insert(real_path(file)).second) stories.push_back(selected(file, settings));
     if (arguments.empty())
         select_all(settings.empty() ? scenarios::story_names()
                                     : scenarios::story_names(system_with(settings)));
-    for (const Selected& each : stories)
-        if (!is_plain_name(each.scenario.name))
-            throw UsageError(fmt::format("{}: found the name '{}', allowed are a-z, 0-9 and -",
-                                         each.argument, each.scenario.name));
-    find_repairs(stories);
-    name_folders(stories);
-    return stories;
+    return completed(std::move(stories));
 }
 
 void refuse_case(const Selected& story) {
@@ -222,7 +245,7 @@ void refuse_case(const Selected& story) {
 Selected select_story(const std::string& argument, const std::vector<std::string>& settings) {
     if (is_folder(argument))
         throw UsageError(fmt::format("{} is a folder; this command needs one story", argument));
-    Selected story = std::move(select_stories({argument}, settings, Takes::stories).front());
+    Selected story = std::move(completed({selected(argument, settings)}).front());
     refuse_case(story);
     return story;
 }

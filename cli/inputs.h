@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "cli/output.h"
 #include "scenarios/story/case.h"
 #include "scenarios/story/scenario.h"
 
@@ -15,7 +16,8 @@ namespace redeliver::cli {
 /// The one story that is for measuring only: it takes long and shows nothing new.
 inline constexpr std::string_view measuring_story = "long";
 
-/// Whether an argument names a file rather than a story: it has a `/` or ends in `.json`.
+/// Whether an argument names a file rather than a story: it has a `/` or ends in `.json`
+/// or `.jsonc`.
 bool is_file(std::string_view argument);
 
 /// Whether it names a folder, and no story of the catalogue.
@@ -32,8 +34,11 @@ struct Selected {
     scenarios::Scenario scenario;
     /// Of a case, which is one trial; none of a story.
     std::optional<std::uint64_t> seed = {};
-    /// Where in that of `--out` its cases go: the name, and a number where several have one name.
+    /// What reports call it, and its subfolder of `--out`: the name, with a number if an earlier
+    /// story has the same name.
     std::string folder = {};
+    /// Another story of the same command has its name, so only its file identifies it.
+    bool shares_name = false;
 };
 
 /// A case as the story of its one trial.
@@ -46,11 +51,12 @@ void refuse_case(const Selected& story);
 enum class Takes : bool { stories, systems };
 
 /// The stories and cases of these arguments, or, if there are none, the whole catalogue but the one
-/// that is for measuring, with the settings applied to each. A folder stands for the files in it
-/// that end in .json. What one of these files names as its repair is looked for among the others
-/// first. Throws UsageError for a name that may not become part of a path.
+/// that is for measuring, with the settings applied to each. A folder stands for its suite, and
+/// `err` gets a note about the files that it skips. What one of these files names as its repair is
+/// looked for among the others first. Throws UsageError for a name that may not become part of a
+/// path.
 std::vector<Selected> select_stories(const std::vector<std::string>& arguments,
-                                     const std::vector<std::string>& settings,
+                                     const std::vector<std::string>& settings, Output& err,
                                      Takes takes = Takes::systems);
 
 /// The one story of this argument. Throws UsageError for a case.

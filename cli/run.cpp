@@ -53,7 +53,7 @@ public:
     Run(const RunOptions& options, Streams& streams)
         : options_(options),
           streams_(streams),
-          stories_(select_stories(options.stories, options.settings)),
+          stories_(select_stories(options.stories, options.settings, streams.err)),
           lines_(scenarios(), most_seeds(), streams.look),
           progress_(watched(), all_trials(), streams.err_look, streams.err),
           findings_(options, progress_, writing_) {}
@@ -96,6 +96,7 @@ private:
             if (!talks()) continue;
             const StoryResult& result = results_.back();
             std::string lines = lines_.line(story.scenario, result);
+            if (story.shares_name) lines += lines_.notes({"from " + story.argument});
             if (stories_.size() <= few_stories) lines += lines_.notes(claims_of(story, result));
             if (!options_.stories.empty()) lines += lines_.notes(notes_of(story, result));
             say(lines);
@@ -142,15 +143,14 @@ private:
             const Selected& story = stories_[index];
             if (is_spared(story)) continue;
             ShardJournal journal(file, index);
-            progress_.begin(story.scenario.name);
+            progress_.begin(story.folder);
             try {
                 const auto counts = run_seeds(story.scenario, campaign_options(story, &journal));
                 progress_.end(counts.seeds);
                 trials += counts.seeds;
                 for (const scenarios::PromiseResult& promise : counts.promises)
                     if (promise.expected == scenarios::Expected::holds && promise.violated > 0)
-                        broken.push_back(
-                            fmt::format("{} in {}", promise.name, story.scenario.name));
+                        broken.push_back(fmt::format("{} in {}", promise.name, story.folder));
             } catch (const sim::PlanError& error) {
                 throw UsageError(fmt::format("{}: {}", story.argument, refusal_of(error)));
             }
@@ -169,9 +169,10 @@ private:
         return fmt::format("fault {} of its plan: {}", error.fault() + 1, error.what());
     }
 
+    /// The stories under the names that their rows have.
     std::vector<Scenario> scenarios() const {
         std::vector<Scenario> all;
-        for (const Selected& story : stories_) all.push_back(story.scenario);
+        for (const Selected& story : stories_) all.emplace_back(story.scenario).name = story.folder;
         return all;
     }
 
@@ -246,7 +247,6 @@ private:
     /// Of a story of which nothing was tried.
     static StoryResult untried(const Selected& story, scenarios::Surprise why, std::string detail) {
         StoryResult unproven;
-        unproven.name = story.scenario.name;
         unproven.surprises = {{why, story.scenario.name, std::move(detail), {}}};
         return unproven;
     }
@@ -293,8 +293,9 @@ private:
     /// Adds the story's result. Returns false if a signal came before its first trial was over.
     bool run(const Selected& story) {
         if (Interruption::has_come()) return false;
-        progress_.begin(story.scenario.name);
+        progress_.begin(story.folder);
         StoryResult result = campaign(story);
+        result.name = story.folder;
         progress_.end(result.seeds);
         if (result.seeds == 0 && result.as_expected()) return false;
         guards_.push_back(guards_of(story, result));

@@ -64,7 +64,7 @@ Json story_json(const StoryReport& report) {
     Json surprises = Json::list();
     for (const SurpriseReport& surprise : result.surprises)
         surprises.add(surprise_json(surprise, result));
-    Json story = {{"name", result.name},
+    Json story = {{"name", report.story.name},
                   {"first_seed", result.first_seed},
                   {"seeds", result.seeds},
                   {"as_expected", result.as_expected()},

@@ -23,6 +23,7 @@ add_layer_tests(cli
         pipeline_state_test.cpp
         pipeline_steps_test.cpp
         stale_reports_test.cpp
+        suite_folders_test.cpp
         sweep_test.cpp
         system_verdicts_test.cpp
         terminal_test.cpp

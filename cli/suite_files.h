@@ -1,0 +1,24 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+/// Finds the files that a folder of stories stands for.
+namespace redeliver::cli {
+
+/// Each path begins with the folder as it was typed, and each list is sorted.
+struct SuiteFiles {
+    /// The `.json` files in the folder itself. Each must be a story or a case.
+    std::vector<std::string> direct;
+    /// The stories among its `.jsonc` files and in its subfolders, where other JSON is common.
+    /// They may still be malformed.
+    std::vector<std::string> found;
+    /// What was left out although it might be a story, each as `PATH (REASON)`.
+    std::vector<std::string> skipped;
+};
+
+/// Ignores hidden files and folders, `node_modules`, and the files that redeliver writes. Throws
+/// UsageError if the folder itself cannot be read.
+SuiteFiles suite_files_in(const std::string& folder);
+
+}  // namespace redeliver::cli
