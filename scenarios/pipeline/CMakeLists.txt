@@ -16,6 +16,7 @@ add_folder_library(pipeline
     COLD
         children.cpp
         coverage_points.cpp
+        default_api.cpp
         design.cpp
         faults.cpp
         kind.cpp

@@ -10,6 +10,7 @@
 #include "scenarios/pipeline/children.h"
 #include "scenarios/pipeline/coverage_points.h"
 #include "scenarios/pipeline/dead_letters.h"
+#include "scenarios/pipeline/default_api.h"
 #include "scenarios/pipeline/listing.h"
 #include "scenarios/pipeline/mistakes.h"
 #include "scenarios/pipeline/reading.h"
@@ -205,13 +206,6 @@ Handler read_handler(Section& in, Design& design, const std::string& name) {
     return handler;
 }
 
-/// Users send their messages to this handler if the story has none for requests.
-Handler default_api(const Queue& queue) {
-    return {.name = "api",
-            .concurrency = 100,
-            .steps = {{.verb = Verb::publish, .name = queue.name}, {.verb = Verb::reply}}};
-}
-
 Operation read_operation(Section& in, const Design& design) {
     using enum Operation::Kind;
     static constexpr auto kinds =
@@ -288,6 +282,14 @@ void read_queues(Section& in, Design& design) {
         if (broker == sqs) dead.is_ordered = source.is_ordered;
         if (broker == rocketmq) dead.partitions = 1;
     }
+    for (const Queue& source : all)
+        if (const Queue* const dead = find_named(all, source.dead);
+            broker == sqs && dead != nullptr && dead->is_dead_letter_queue &&
+            dead->is_ordered != source.is_ordered)
+            design.warnings.push_back(fmt::format(
+                R"({} and its dead-letter queue {} differ in "ordered", which SQS does not allow; )"
+                R"(the order of the keys in "queues" chose the type of {})",
+                source.name, dead->name, dead->name));
     for (Queue& queue : all)
         (queue.is_dead_letter_queue ? design.unused_queues : design.queues)
             .push_back(std::move(queue));
@@ -375,12 +377,7 @@ void read_handlers(Section& in, Design& design) {
     });
     if (design.handlers.empty())
         in.reject("handlers", "found no \"handlers\"; 'init pipeline' writes an example");
-    if (has_api()) return;
-    if (design.queues.empty() || design.queues.front().is_dead_letter_queue ||
-        std::ranges::count(design.handlers, "api", &Handler::name) > 0)
-        in.reject("handlers",
-                  "found no handler with \"on\": \"request\", so no message would come");
-    design.handlers.push_back(default_api(design.queues.front()));
+    if (!has_api()) add_default_api(in, design);
 }
 
 /// What only the whole design shows.

@@ -15,6 +15,7 @@ add_layer_tests(cli
         workers_test.cpp
     SIMULATOR
         claims_test.cpp
+        key_order_test.cpp
         numbers_test.cpp
         output_test.cpp
         own_check_test.cpp
