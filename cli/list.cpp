@@ -19,7 +19,6 @@
 #include "reports/text/words.h"
 #include "reports/trial/documents.h"
 #include "scenarios/catalog/catalog.h"
-#include "scenarios/catalog/repair_crashes.h"
 #include "scenarios/catalog/settings.h"
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
@@ -105,11 +104,9 @@ std::string entries_text(const std::vector<Entry>& entries, const reports::Look&
     return text;
 }
 
-/// The story, what a crash does to it if it is a repair, and where its own mistake is repaired.
+/// The story, and where its mistake is repaired.
 std::string sentence_of(const scenarios::Scenario& story) {
     std::string text = story.story;
-    if (const auto crashes = scenarios::crash_result_of(story.name))
-        text += " It " + *crashes + ".";
     if (story.repaired_by) text += " Repaired: " + story.repaired_by->scenario + ".";
     return text;
 }

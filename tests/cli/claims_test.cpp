@@ -90,8 +90,7 @@ TEST_F(Claims, RunNamesTheFaultsAndTheSafeguardsThatAreOff) {
     EXPECT_THAT(
         unwrapped(command("run poison-moved-at-once --set republisher.republish=by_age_when_idle")),
         AllOf(Not(HasSubstr("this repair")), Not(HasSubstr("safeguards that are off"))));
-    EXPECT_THAT(unwrapped(command("list poison-moved-at-once")),
-                HasSubstr("does not survive a crash"));
+    EXPECT_THAT(unwrapped(command("list poison-moved-at-once")), Not(HasSubstr("survive")));
     EXPECT_EQ(command("explore crash-before-xack --only crash --no-hints").exit_code, 1);
 }
 
