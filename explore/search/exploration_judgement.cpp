@@ -5,6 +5,7 @@
 
 #include "explore/search/campaign.h"
 #include "explore/search/exploration_judgement.h"
+#include "explore/search/unlisted_promise.h"
 #include "sim/words.h"
 
 namespace redeliver::scenarios {
@@ -129,7 +130,11 @@ private:
 
 ExplorationJudgement judge(const Scenario& story, const Exploration& result,
                            std::uint64_t minimum_hits, FaultChoice faults) {
-    return Bench(story, result, minimum_hits).judge(faults);
+    ExplorationJudgement judgement = Bench(story, result, minimum_hits).judge(faults);
+    for (const ExploredPromise& promise : result.promises)
+        if (auto note = unlisted_promise_note(story, promise.name, promise.violated, result.tried))
+            judgement.notes.push_back(*std::move(note));
+    return judgement;
 }
 
 std::vector<std::string> too_few_hits(const Exploration& result, std::uint64_t least) {

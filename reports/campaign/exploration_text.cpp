@@ -95,6 +95,17 @@ std::string notes_text(const Explored& explored, const Look& look) {
     return text;
 }
 
+std::string unrequired_text(const Explored& explored, const Look& look) {
+    std::vector<std::string_view> names;
+    for (const scenarios::ExploredPromise& promise : explored.result.promises)
+        if (promise.expected == scenarios::Expected::nothing && promise.violated > 0)
+            names.push_back(promise.name);
+    if (names.empty()) return {};
+    return fact_text(
+        {"also broke", scenarios::json::joined(names, ", ") + ", which the story does not require"},
+        look);
+}
+
 std::string totals_text(const Explored& explored) {
     const scenarios::Exploration& result = explored.result;
     return fmt::format("{} ({}) in {:.1f} s, fingerprint {}", counted(result.tried, "trial"),
@@ -116,28 +127,20 @@ std::string exploration_summary(const Explored& explored,
                                 const std::vector<ReplayableBreach>& breaches, const Look& look) {
     const Look narrower = readable(look);
     std::string text;
-    std::vector<std::string_view> unchecked;
-    for (const ReplayableBreach& breach : breaches) {
-        if (expected_of(explored.story, breach.promise) == scenarios::Expected::nothing) {
-            unchecked.push_back(breach.promise);
-        } else if (&breach == &breaches.front()) {
-            if (breach.explanation != nullptr)
-                text += reason_and_fix(*breach.explanation, narrower) + "\n";
-            const bool is_shrunk = breach.explanation != nullptr && breach.explanation->file;
-            text += command_text(
-                "replay", is_shrunk ? replay_command(*breach.explanation) : breach.commands.front(),
-                look);
-            if (breach.explanation != nullptr && breach.explanation->page)
-                text +=
-                    command_text("its page", scenarios::printable(*breach.explanation->page), look);
-        }
+    if (!breaches.empty() &&
+        expected_of(explored.story, breaches.front().promise) != scenarios::Expected::nothing) {
+        const ReplayableBreach& breach = breaches.front();
+        if (breach.explanation != nullptr)
+            text += reason_and_fix(*breach.explanation, narrower) + "\n";
+        const bool is_shrunk = breach.explanation != nullptr && breach.explanation->file;
+        text += command_text(
+            "replay", is_shrunk ? replay_command(*breach.explanation) : breach.commands.front(),
+            look);
+        if (breach.explanation != nullptr && breach.explanation->page)
+            text += command_text("its page", scenarios::printable(*breach.explanation->page), look);
     }
     if (const std::string held = held_promises(explored); !held.empty())
         text += fact_text({"held", held}, narrower);
-    if (!unchecked.empty())
-        text += fact_text({"also broke", scenarios::json::joined(unchecked, ", ") +
-                                             ", which the story does not require"},
-                          narrower);
     text += notes_text(explored, narrower);
     for (const Fact& fact : facts_of(explored))
         if (!fact.is_detail) text += fact_text(fact, narrower);
@@ -152,7 +155,7 @@ std::string exploration_text(const Explored& explored,
     text += fact_text({"story", fmt::format("{}: {}", explored.story.name, explored.story.story)},
                       look);
     for (const Fact& fact : facts_of(explored)) text += fact_text(fact, look);
-    text += notes_text(explored, look) + "\n";
+    text += unrequired_text(explored, look) + notes_text(explored, look) + "\n";
     for (const TitledTable& table : tables_of(result)) text += table.text(look);
     return text + promises_table(result).render(look) + "\n" + totals_text(explored) + "\n" +
            outcome_word(explored.judgement, look) + "\n";

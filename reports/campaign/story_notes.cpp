@@ -6,6 +6,7 @@
 #include <map>
 #include <ranges>
 
+#include "explore/search/unlisted_promise.h"
 #include "explore/trial/knobs.h"
 #include "reports/steps/faults.h"
 #include "reports/text/words.h"
@@ -120,7 +121,9 @@ std::vector<std::string> notes_of(const Scenario& story, const StoryResult& resu
     }
     std::vector<std::string> broken;
     for (const PromiseResult& promise : result.promises)
-        if (promise.expected == Expected::nothing && promise.violated > 0 && !promise.is_cost)
+        if (auto note = unlisted_promise_note(story, promise.name, promise.violated, result.seeds))
+            notes.push_back(*std::move(note));
+        else if (promise.expected == Expected::nothing && promise.violated > 0 && !promise.is_cost)
             broken.push_back(fmt::format("{} {}/{}", promise.name, promise.violated, result.seeds));
     add_list(notes, "not required, but broke", broken);
     const properties::Outcomes& outcomes = result.outcomes;

@@ -28,6 +28,7 @@ add_layer_tests(cli
         sweep_test.cpp
         system_verdicts_test.cpp
         terminal_test.cpp
+        unlisted_promises_test.cpp
     LONG
         bench_test.cpp
         explain_test.cpp
