@@ -11,8 +11,8 @@ namespace {
 constexpr PromiseCard poison_is_isolated_card = {
     .name = "poison_is_isolated",
     .sentence =
-        "Poison is dead-lettered once, at the threshold and not before, and then costs "
-        "nothing more.",
+        "Poison is dead-lettered once: at the threshold, or later if a fault interrupts that "
+        "delivery. In the end it has failed and is not pending.",
     .about = PromiseCard::About::the_end,
     .broken_by =
         "a dead letter too early or too late, a second one, or poison that is still pending or not "

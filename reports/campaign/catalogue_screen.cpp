@@ -24,9 +24,10 @@ struct HeadlineRow {
 };
 
 std::vector<HeadlineRow> headline_rows(const scenarios::Scenario& story) {
-    return {{"Each run gets exactly one reply", {"exactly_one_reply"}},
-            {"No run is lost", {"no_run_lost"}},
-            {fmt::format("Poison is dead-lettered after {} deliveries",
+    return {{"Each accepted run gets one reply, or fails", {"exactly_one_reply"}},
+            {"No accepted run is lost", {"no_run_lost"}},
+            // A crash can interrupt the delivery at the threshold, and the next one then counts.
+            {fmt::format("Poison is dead-lettered from delivery {} on",
                          system_of(story).thresholds(story).deliveries),
              {"poison_is_isolated", "poison_work_is_bounded"}},
             {"Ordering breaks in a consumer group", {"replies_keep_session_order"}}};

@@ -94,6 +94,16 @@ TEST_F(Claims, RunNamesTheFaultsAndTheSafeguardsThatAreOff) {
     EXPECT_EQ(command("explore crash-before-xack --only crash --no-hints").exit_code, 1);
 }
 
+TEST_F(Claims, PoisonIsDeadLetteredOneDeliveryLaterIfACrashInterruptsTheThird) {
+    const Finished replay = command(
+        R"(replay four-promises --seed 1 --set faults={"until":"100s","pinned":[{)"
+        R"("operation":"work","subject":"run-4","occurrence":3,"point":"middle","crash":{}}]})");
+    EXPECT_EQ(replay.exit_code, 0) << replay.err;
+    EXPECT_THAT(unwrapped(replay), HasSubstr("poison after 4 deliveries"));
+    EXPECT_THAT(unwrapped(command("list chat --promises")),
+                HasSubstr("at the threshold, or later if a fault interrupts that delivery"));
+}
+
 TEST_F(Claims, RunNamesOnlyTheRandomFaultsThatFired) {
     EXPECT_THAT(unwrapped(command(
                     R"(run failover.json --set faults.random={"lose_reply":[1,1],"reset":[0,0]})")),

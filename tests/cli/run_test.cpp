@@ -106,7 +106,7 @@ TEST(Run, SumsUpTheCatalogueAndShowsWhatIsUnexpectedInFull) {
 
     const std::string summary = screen.out.substr(0, screen.out.find("\nstory "));
     EXPECT_LT(std::ranges::count(summary, '\n'), 22) << summary;
-    EXPECT_THAT(summary, HasSubstr("after 3 deliveries  held 1/1   held 389/389\n"));
+    EXPECT_THAT(summary, HasSubstr("from delivery 3 on  held 1/1   held 389/389\n"));
     EXPECT_THAT(screen.out, Not(HasSubstr("\nlab-check ")));
     EXPECT_THAT(rows.out, HasSubstr("\nlab-check "));
     const std::size_t blocks = rows.out.find("\n\n");
