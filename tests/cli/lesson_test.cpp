@@ -108,6 +108,15 @@ TEST_F(Lessons, NameTheHarmAndThePromisesInEverydayWords) {
                       Not(HasSubstr("A message has a row in"))));
 }
 
+TEST_F(Lessons, AckLastSaysWhichSafeguardsOfAckFirstItRemoves) {
+    const std::string out = run({"lesson", "ack-last"}).out;
+    std::istringstream words(out.substr(0, out.find("How many replies")));
+    std::string question;
+    for (std::string word; words >> word;) question += word + " ";
+    EXPECT_THAT(question, AllOf(HasSubstr("does not skip a run that is done"),
+                                HasSubstr("replies have no unique key")));
+}
+
 TEST_F(Lessons, ListARetriedStepOnceIfItsCrashesEndAlike) {
     const std::string out = run({"lesson", "dead-letter"}).out;
     const std::size_t first = out.find("crash after SELECT run");
