@@ -5,8 +5,8 @@
 
 #include "scenarios/pipeline/design.h"
 
-/// The named repairs that fit a design. None removes a lock, a join or a check, or moves a step
-/// across one. Some may be invalid, and none has been tried.
+/// The named repairs that fit a design. None removes a join, a check or a lock that a handler
+/// takes for itself, or moves a step across one. Some may be invalid, and none has been tried.
 namespace redeliver::pipeline {
 
 /// All of them, the best first.

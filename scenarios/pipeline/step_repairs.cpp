@@ -150,6 +150,24 @@ public:
                 "try again later if the lock is taken");
     }
 
+    /// A sender skips its message while the mark says that one is on its way. A change that comes
+    /// after the handler has read its data then needs a new message, so the mark must be gone.
+    void unmark_first() {
+        if (handler_.trigger != Trigger::queue || !list_.is_main()) return;
+        const std::size_t at = find(Verb::unmark);
+        if (at == 0 || at == end_) return;
+        const auto takes_it = [&](const Step& step) {
+            return step.verb == Verb::mark && step.name == steps_[at].name;
+        };
+        const auto skips_a_message = [&](const Step& step) {
+            return takes_it(step) && step.is_for_session && only_answers(step.if_exists);
+        };
+        if (find(takes_it) < end_ || count_steps(design_, skips_a_message) == 0) return;
+        add(part(at, at + 1) + part(0, at) + part(at + 1, end_),
+            fmt::format("do '{}' first, so that a change during the work gets a message of its own",
+                        words_of(steps_[at])));
+    }
+
     void one_transaction() {
         const std::size_t first = find(is_write);
         if (first == end_ || find(Verb::begin) < end_) return;
@@ -419,9 +437,10 @@ std::vector<scenarios::Redesign> step_repairs(const Design& design) {
     const std::vector<StepList> lists = step_lists(design);
     for (const auto repair :
          {&StepRepairs::acknowledge_last, &StepRepairs::accept_deleted_row,
-          &StepRepairs::wait_for_lock, &StepRepairs::one_transaction, &StepRepairs::inbox,
-          &StepRepairs::keys_in_place_of_mark, &StepRepairs::outbox, &StepRepairs::report_failures,
-          &StepRepairs::retry_failed_work, &StepRepairs::record_before_acting})
+          &StepRepairs::wait_for_lock, &StepRepairs::unmark_first, &StepRepairs::one_transaction,
+          &StepRepairs::inbox, &StepRepairs::keys_in_place_of_mark, &StepRepairs::outbox,
+          &StepRepairs::report_failures, &StepRepairs::retry_failed_work,
+          &StepRepairs::record_before_acting})
         for (const StepList& list : lists) (StepRepairs(design, list, all).*repair)();
     for (const Handler& handler : design.handlers)
         for (std::size_t at = 0; at + 1 < handler.steps.size(); ++at)
