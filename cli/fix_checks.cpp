@@ -9,6 +9,7 @@
 #include "cli/explore_strategy.h"
 #include "cli/files.h"
 #include "cli/interruption.h"
+#include "cli/repaired_files.h"
 #include "explore/search/exploration_judgement.h"
 #include "reports/campaign/surprise_block.h"
 #include "reports/text/words.h"
@@ -64,26 +65,6 @@ std::string repaired_text(const Selected& original, const Scenario& repaired) tr
     return write_scenario(repaired);
 }
 
-/// Returns the path of the file, or nothing if it cannot be written.
-std::optional<std::string> save_without_overwriting(const std::filesystem::path& wanted,
-                                                    const std::string& text) try {
-    std::filesystem::path path = wanted;
-    for (int number = 2; exists(symlink_status(path)); ++number) {
-        if (is_regular_file(path) && file_size(path) == text.size() &&
-            read_file(path.string()) == text)
-            return path.string();
-        path.replace_filename(fmt::format("{}-{}.json", wanted.stem().string(), number));
-    }
-    write_file(std::filesystem::absolute(path), text);
-    return path.string();
-} catch (const std::filesystem::filesystem_error&) {
-    return {};
-} catch (const UsageError&) {
-    return {};
-} catch (const OutputError&) {
-    return {};
-}
-
 FixCheck check_of(const Variation& fix, const std::string& promise, const Selected& story,
                   const FixCheckOptions& options) {
     std::vector<std::string> settings = fix.settings();
@@ -93,10 +74,10 @@ FixCheck check_of(const Variation& fix, const std::string& promise, const Select
 
     FixCheck check;
     // One value makes a short command as it is, and a case must keep its plan.
-    if (options.file && !fix.edits.empty() && !story.seed) {
+    if (options.file && fix.is_fix() && !fix.edits.empty() && !story.seed) {
         Scenario alone = repaired.scenario;
         alone.repaired_by.reset();
-        check.file = save_without_overwriting(*options.file, repaired_text(story, alone));
+        check.file = save_repaired_story(*options.file, repaired_text(story, alone));
         if (check.file) repaired.scenario = std::move(alone);
     }
     check.command = fmt::format(
@@ -175,6 +156,9 @@ void add_fix_checks(explore::ExplainedCase& explained, const Selected& story,
                     const FixCheckOptions& options) {
     const std::string& promise = explained.shrunk.breakage.promise;
     const bool is_required = expected_of(story.scenario, promise) == scenarios::Expected::holds;
+    if (options.file && options.is_first_explanation && !Interruption::has_come() &&
+        explained.explanation.hints == scenarios::Hints::given)
+        remove_earlier_repaired_stories(*options.file, story.argument);
     for (auto* const list : {&explained.explanation.passing, &explained.explanation.partial})
         for (Variation& fix : *list) {
             if (Interruption::has_come()) return;

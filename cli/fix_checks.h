@@ -39,6 +39,8 @@ struct FixCheckOptions {
     /// Where to save a repaired story. Without it, the check has the repair as `--set` options.
     std::optional<std::filesystem::path> file;
     Fixes fixes = Fixes::all;
+    /// A later explanation of the story in the same command must keep the files of the first.
+    bool is_first_explanation = true;
 };
 
 /// `FOLDER/<story>/repaired.json`. Without `--out`, the folder is `out`, as for `redeliver test`,
@@ -46,8 +48,8 @@ struct FixCheckOptions {
 std::optional<std::filesystem::path> repaired_story_path(
     const std::optional<std::filesystem::path>& folder, Format format, const Selected& story);
 
-/// Gives each suggestion that does no harm its check. It never overwrites a file, because the user
-/// may have edited it: a different story becomes `repaired-2.json`.
+/// Gives each suggestion that does no harm its check, and saves the stories of the proven fixes in
+/// place of those of an earlier command.
 void add_fix_checks(explore::ExplainedCase& explained, const Selected& story,
                     const FixCheckOptions& options);
 

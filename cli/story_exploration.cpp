@@ -126,7 +126,8 @@ const explore::ExplainedCase* StoryExploration::explain(std::string_view promise
                    {.command = explore_check(options_),
                     .settings = options_.settings,
                     .file = repaired_story_path(options_.folder, options_.format, story_),
-                    .fixes = prints_all_fixes() ? Fixes::all : Fixes::first});
+                    .fixes = prints_all_fixes() ? Fixes::all : Fixes::first,
+                    .is_first_explanation = explained_.empty()});
     if (options_.folder) {
         save_case(promise, "shrunk.json", explained->shrunk.best);
         explained->file = path_of(promise, "shrunk.json").string();
