@@ -10,6 +10,7 @@
 #include "cli/files.h"
 #include "cli/interruption.h"
 #include "cli/repaired_files.h"
+#include "explore/explain/fix_order.h"
 #include "explore/search/exploration_judgement.h"
 #include "reports/campaign/surprise_block.h"
 #include "reports/text/words.h"
@@ -156,6 +157,7 @@ void add_fix_checks(explore::ExplainedCase& explained, const Selected& story,
                     const FixCheckOptions& options) {
     const std::string& promise = explained.shrunk.breakage.promise;
     const bool is_required = expected_of(story.scenario, promise) == scenarios::Expected::holds;
+    prefer_undoing(explained.explanation.passing, options.settings);
     if (options.file && options.is_first_explanation && !Interruption::has_come() &&
         explained.explanation.hints == scenarios::Hints::given)
         remove_earlier_repaired_stories(*options.file, story.argument);

@@ -113,6 +113,10 @@ Json fix_json(const scenarios::Variation& change) {
             {"set", change.settings()}};
 }
 
+Json rejection_json(const scenarios::Rejection& rejection) {
+    return reports::rejection_text(rejection);
+}
+
 }  // namespace
 
 Json run_seeds(const Scenario& story, const Progress& progress) {
@@ -257,7 +261,8 @@ Json explain(const Scenario& story, const TrialChoice& choice,
         {"needs_fault", !trace.faults.empty()},
         {"shrunk", write_case(explained->shrunk.best)},
         {"is_complete", explained->explanation.extent == scenarios::Explanation::Extent::complete},
-        {"fixes", reports::json_list(explained->explanation.suggestions(), fix_json)}};
+        {"fixes", reports::json_list(explained->explanation.suggestions(), fix_json)},
+        {"rejected", reports::json_list(explained->explanation.rejected, rejection_json)}};
 }
 
 }  // namespace redeliver::playground

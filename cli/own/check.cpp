@@ -169,6 +169,8 @@ public:
         for (const scenarios::Variation& each : explained->explanation.suggestions())
             text +=
                 fmt::format("  {:7} {}\n", reports::fix_label(each), reports::fix_summary(each));
+        for (const scenarios::Rejection& each : explained->explanation.rejected)
+            text += fmt::format("  no fix  {}\n", reports::rejection_text(each));
         return text + keep(*explained);
     }
 

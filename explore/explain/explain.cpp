@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "explore/explain/fix_order.h"
 #include "explore/explain/redesign_search.h"
 #include "explore/trial/knobs.h"
 #include "scenarios/catalog/catalog.h"
@@ -42,6 +43,7 @@ std::int64_t rounded(std::int64_t amount) {
 struct Kept {
     Variation::Faults faults;
     std::vector<std::string> also_breaks;
+    bool leaves_a_violation = false;
 };
 
 /// Of amounts, how long somebody waits comes before how much there is of something.
@@ -59,6 +61,11 @@ bool helps_only_by_luck(const Knob& knob) {
 
 std::string path_in(const Variation& variation) {
     return variation.setting.substr(0, variation.setting.find('='));
+}
+
+/// All values of an amount count as one change, and each word as one of its own.
+std::string family_of(const Variation& variation) {
+    return variation.origin == Variation::Origin::amount ? path_in(variation) : variation.setting;
 }
 
 bool is_mistake(const Scenario& scenario, std::string_view path, std::string_view value) {
@@ -163,22 +170,28 @@ private:
             return *helps[each];
         };
         // An amount is listed before a default, but takes several times as many trials to check.
-        for (std::size_t each = 0; each < found.size(); ++each) {
+        const Variation* fix = nullptr;
+        std::vector<std::pair<std::size_t, Counterexample>> incomplete;
+        for (std::size_t each = 0; each < found.size() && fix == nullptr; ++each) {
             const Variation::Origin origin = found[each].origin;
             const bool is_likely =
                 origin == Variation::Origin::repair || origin == Variation::Origin::usual;
-            if (is_likely && check(each) && (found[each].is_fix() || !explanation_.passing.empty()))
-                break;
+            if (!is_likely || !check(each)) continue;
+            if (found[each].is_fix()) fix = &found[each];
+            if (prover.counterexample()) incomplete.emplace_back(each, *prover.counterexample());
+        }
+        // A second setting is worth its trials only if no likely one is enough alone.
+        for (const auto& [each, rest] : incomplete) {
+            const bool repairs_more =
+                fix == nullptr || (fix->leaves_a_violation && !found[each].leaves_a_violation);
+            if (repairs_more && explanation_.passing.empty()) complete(prover, found[each], rest);
         }
         for (std::size_t each = 0; each < found.size(); ++each)
             if (explanation_.passing.size() < most_ways_out && check(each))
                 suggest(std::move(found[each]));
         add_redesigns(prover);
-        // Of two republishers, only one multiplies the work on a poison message.
-        std::ranges::stable_sort(explanation_.passing, {}, [](const Variation& each) {
-            return std::pair(each.origin != Variation::Origin::repair,
-                             each.price.after.poison_executions);
-        });
+        put_smallest_first(explanation_.passing);
+        if (explanation_.passing.empty()) explanation_.rejected = rejections_.closest();
         // Beside a fix, only the changes that a reader would try first are worth their lines.
         std::erase_if(explanation_.partial, [&](const Variation& each) {
             return !explanation_.passing.empty() && each.origin == Variation::Origin::other &&
@@ -202,14 +215,17 @@ private:
     }
 
     void add_redesigns(Prover& prover) {
-        Redesigned redesigned =
-            search_redesigns(prover, whole_story_, {broken_, breakage_.promise, breakage_.breach});
+        Redesigned redesigned = search_redesigns(
+            prover, whole_story_, {broken_, breakage_.promise, breakage_.breach}, rejections_);
         explanation_.variations += redesigned.tried;
         for (Variation& each : redesigned.changes) {
             const std::uint64_t counted = explanation_.variations;
             const auto how = helps_the_case(each.setting);
             explanation_.variations = counted;
-            if (!how) continue;
+            if (!how) {
+                note_failure(each.setting, each.setting, each.says);
+                continue;
+            }
             each.faults = how->faults;
             each.also_breaks = how->also_breaks;
             // The story may name the same repair in other words.
@@ -226,7 +242,7 @@ private:
         }
     }
 
-    void complete(Prover& prover, const Variation& value) {
+    void complete(Prover& prover, const Variation& value, const Counterexample& rest) {
         if (system_of(whole_story_).redesigns(breakage_.promise)) return;
         std::vector<std::string> others;
         for (const Knob& knob : knobs_of(whole_story_))
@@ -234,8 +250,11 @@ private:
                 if (word != knob.value && is_choice(whole_story_, knob.path) &&
                     !is_mistake(whole_story_, knob.path, word))
                     others.push_back(knob.set_to(word));
-        auto fix = complete_fix(prover, whole_story_, value, others);
-        if (fix && helps_the_case(fix->setting)) suggest(*std::move(fix));
+        auto fix = complete_fix(prover, whole_story_, value, rest, others);
+        const auto how = fix ? helps_the_case(fix->setting) : std::nullopt;
+        if (!how) return;
+        fix->leaves_a_violation = how->leaves_a_violation;
+        suggest(*std::move(fix));
     }
 
     void suggest(Variation variation) {
@@ -250,13 +269,7 @@ private:
 
     /// An amount may have to go further than the case needs.
     bool helps_the_story(Prover& prover, Variation& variation) {
-        if (variation.origin != Variation::Origin::amount) {
-            if (!prover.prove(variation)) return false;
-            if (!variation.is_fix() && variation.origin != Variation::Origin::other &&
-                explanation_.passing.empty())
-                complete(prover, variation);
-            return true;
-        }
+        if (variation.origin != Variation::Origin::amount) return is_accepted(prover, variation);
         const std::size_t equals = variation.setting.find('=');
         Knob knob = *std::ranges::find(knobs_, path_in(variation), &Knob::path);
         const std::int64_t was = knob.amount();
@@ -270,9 +283,23 @@ private:
             if (!how) continue;
             variation.faults = how->faults;
             variation.also_breaks = how->also_breaks;
-            if (prover.prove(variation)) return true;
+            if (is_accepted(prover, variation)) return true;
         }
         return false;
+    }
+
+    bool is_accepted(Prover& prover, Variation& value) {
+        const bool helps = prover.prove(value);
+        if (helps) rejections_.accept(family_of(value));
+        if (prover.rejection())
+            rejections_.add(family_of(value), value.setting, *prover.rejection());
+        return helps;
+    }
+
+    /// Passes on why the case has failed with this setting, if it was run.
+    void note_failure(const std::string& setting, const std::string& family, std::string change) {
+        if (const auto found = failures_.find(setting); found != failures_.end())
+            rejections_.add(family, std::move(change), found->second);
     }
 
     std::optional<Kept> helps_the_case(const std::string& setting) {
@@ -331,7 +358,10 @@ private:
             ++explanation_.variations;
             if (verdict_of(*result, breakage_.promise).holds == Holds::violated)
                 violating_.insert(setting);
-            return kept(*result);
+            auto failure = failure_in(*result, *before_, broken_.scenario, breakage_.promise);
+            if (!failure) return kept(*result);
+            failures_.emplace(setting, *std::move(failure));
+            return {};
         } catch (const BadInput&) {
             return {};  // The system would not do, with the actors that the plan names.
         } catch (const sim::PlanError&) {
@@ -339,18 +369,15 @@ private:
         }
     }
 
-    std::optional<Kept> kept(const TrialResult& result) const {
-        // A named repair may prevent the effect that the promise is about, as a barrier does.
-        const Holds holds = verdict_of(result, breakage_.promise).holds;
-        const bool is_named = system_of(whole_story_).redesigns(breakage_.promise).has_value();
-        if (holds != Holds::holds && !(holds == Holds::vacuous && is_named)) return {};
+    Kept kept(const TrialResult& result) const {
         Kept how{are_struck_as_before(result) ? Variation::Faults::strike : Variation::Faults::miss,
                  {}};
         for (const PromiseVerdict& each : result.verdicts) {
             if (each.verdict.holds != Holds::violated) continue;
-            if (verdict_of(*before_, each.name).holds == Holds::violated) continue;
-            if (std::ranges::count(to_hold(broken_.scenario), each.name) > 0) return {};
-            how.also_breaks.emplace_back(each.name);
+            if (verdict_of(*before_, each.name).holds != Holds::violated)
+                how.also_breaks.emplace_back(each.name);
+            else if (needs_repair_too(whole_story_, breakage_.promise, each.name))
+                how.leaves_a_violation = true;
         }
         return how;
     }
@@ -364,6 +391,7 @@ private:
     void keep(Variation variation, const Kept& how) {
         variation.faults = how.faults;
         variation.also_breaks = how.also_breaks;
+        variation.leaves_a_violation = how.leaves_a_violation;
         // The repair of the story may be an amount, or the usual value.
         if (std::ranges::count(explanation_.passing, variation.setting, &Variation::setting) == 0)
             explanation_.passing.push_back(std::move(variation));
@@ -376,6 +404,8 @@ private:
         const std::string setting = knob.set_to(value);
         if (const auto how = passes(setting))
             keep({.setting = setting, .was = knob.value, .origin = origin}, *how);
+        else
+            note_failure(setting, setting, setting);
     }
 
     void try_repair() {
@@ -411,8 +441,9 @@ private:
             if (knob.kind == Knob::Kind::number &&
                 amount > std::max<std::int64_t>(64, 4 * knob.amount()))
                 return;
-            if (const auto how = passes(knob.set_to(knob.text_of(amount))))
-                return keep_nearest(knob, breaks, amount, *how);
+            const std::string setting = knob.set_to(knob.text_of(amount));
+            if (const auto how = passes(setting)) return keep_nearest(knob, breaks, amount, *how);
+            note_failure(setting, knob.path, setting);
             breaks = amount;
             amount = next(amount);
         }
@@ -452,6 +483,8 @@ private:
     /// The settings with which the case was run, and broke its promise.
     std::set<std::string> violating_;
     std::map<std::string, std::optional<Kept>> settings_;
+    std::map<std::string, Rejection> failures_;  ///< In the case, by setting.
+    Rejections rejections_;
     Explanation explanation_;
 };
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "explore/explain/last_chance.h"
+#include "explore/explain/rejections.h"
 #include "explore/explain/variation.h"
 #include "explore/shrink/breakage.h"
 #include "explore/trial/trial.h"
@@ -40,9 +41,11 @@ struct Explanation {
     Hints hints = Hints::given;
     std::vector<FaultNeed> faults;      ///< One for each fault of the plan, as far as tried.
     std::optional<FaultNeed> schedule;  ///< Of the schedule, if the plan has one and it was tried.
-    std::vector<Variation> passing;     ///< The fixes: the nearest first, and few.
+    std::vector<Variation> passing;     ///< The fixes: the smallest first, and few.
     /// Changes that pass the whole story, but are no proven fix.
     std::vector<Variation> partial;
+    /// If there is no fix: the few other changes that came closest.
+    std::vector<Rejection> rejected;
     std::uint64_t variations = 0;  ///< How many changes were tried.
     LastChance last_chance;
     std::uint64_t trials = 0;
@@ -64,9 +67,9 @@ struct Explanation {
 ///
 /// Then it goes back from the breach, step by step, until some future keeps the promise.
 ///
-/// Nearest is, in this order: the repair that the story names; an amount; the usual value; another
-/// policy; and of each, those with which all faults still strike. Throws sim::PlanError as
-/// TrialRunner::run does.
+/// A fix of one setting comes before one of two. Then the order is: the repair that the story
+/// names; an amount; the usual value; another policy; and of each, those with which all faults
+/// still strike. Throws sim::PlanError as TrialRunner::run does.
 Explanation explain(TrialRunner& runner, const Case& broken, const Breakage& breakage,
                     const ExplainOptions& options);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "explore/explain/dropped_work.h"
 #include "explore/explain/side_effects.h"
 #include "explore/trial/judgement.h"
 #include "scenarios/format/codec.h"
@@ -14,6 +15,7 @@ namespace {
 
 using properties::Breach;
 using properties::Holds;
+using Stage = Rejection::Stage;
 
 /// For a trial whose length is not known.
 constexpr std::uint64_t ample_events = 1'000'000;
@@ -65,25 +67,43 @@ Prover::Prover(TrialRunner& runner, const Scenario& story, const Case& broken,
 bool Prover::has_spent_much() const { return has_ended() || proof_events_ > much_; }
 
 bool Prover::prove(Variation& change) try {
+    counterexample_.reset();
+    rejection_.reset();
     // Single faults say nothing about a case that needs several, and an amount can dodge those.
     const bool is_amount = change.origin == Variation::Origin::amount;
-    if (is_amount && (change.faults == Variation::Faults::miss || broken_.plan.faults.size() > 1))
-        return false;
+    if (is_amount && change.faults == Variation::Faults::miss)
+        return reject(Stage::failing_trial, "it only avoids a fault, which then never fires");
+    if (is_amount && broken_.plan.faults.size() > 1)
+        return reject(Stage::failing_trial,
+                      "the failure needs several faults, and a number may only avoid their timing");
+    const std::string drops = "it drops healthy work: ";
+    if (const std::string work =
+            work_dropped_by(runner_, story_, change.setting, breakage_.promise);
+        !work.empty())
+        return reject(Stage::healthy_work, drops + work);
     using enum WholeStory::Change;
     auto price = whole_story_.price_of(
         change.setting, change.says.empty()                              ? value
                         : system_of(story_).redesigns(breakage_.promise) ? redesign
                                                                          : two_values);
     counterexample_ = whole_story_.counterexample();
+    rejection_ = whole_story_.rejection();
     if (!price) return false;
     change.price = *std::move(price);
     change.proof = {};
-    if (!try_single_faults(change) || !(change.price.has_held || change.proof.has_held))
-        return false;
+    if (!try_single_faults(change)) return false;
+    if (!change.price.has_held && !change.proof.has_held)
+        return !has_ended() &&
+               reject(Stage::whole_story, "no trial then tests " + breakage_.promise);
+    SideEffects effects = side_effects_of(runner_, story_, broken_, change);
+    if (!effects.half_done.empty()) {
+        counterexample_.reset();  // No further repair brings the work back.
+        return reject(Stage::half_done, drops + effects.half_done);
+    }
     find_longest_outage(change);
     change.harm = change.price.has_endless_retry || change.proof.has_endless_retry
                       ? "a healthy message can be retried without end, and never settles"
-                      : harm_of(runner_, story_, broken_, change);
+                      : std::move(effects.longer_wait);
     change.only_retries_longer |= is_amount && change.proof.longest_outage;
     change.proof.is_finished = !proof_budget_.has_ended();
     return true;
@@ -93,15 +113,25 @@ bool Prover::prove(Variation& change) try {
     return false;
 }
 
+bool Prover::reject(Stage stage, std::string reason, std::optional<sim::Fault> fault) {
+    rejection_ = Rejection{stage, std::move(reason), std::move(fault)};
+    return false;
+}
+
 bool Prover::removes(const Counterexample& violation,
                      const std::vector<std::string>& settings) try {
+    rejection_.reset();
     Case changed = violation.trial;
     changed.scenario.faults.pinned.clear();
     for (const std::string& setting : settings) apply_setting(changed, setting);
     const auto result = run(changed, ample_events);
-    return result && !is_cut_short(*result) &&
-           std::ranges::count(violations_in(*result),
-                              Violation{violation.promise, violation.breach}) == 0;
+    if (!result) return false;
+    if (is_cut_short(*result)) return reject(Stage::no_effect, "the same trial then never ends");
+    if (std::ranges::count(violations_in(*result),
+                           Violation{violation.promise, violation.breach}) == 0)
+        return true;
+    rejection_ = still_breaks(violation.promise);
+    return false;
 } catch (const BadInput&) {
     return false;
 } catch (const sim::PlanError&) {
@@ -139,7 +169,8 @@ bool Prover::try_single_faults(Variation& change) {
         const properties::Verdict& verdict = verdict_of(*result, breakage_.promise);
         if (verdict.holds != Holds::violated) continue;
         counterexample_ = {trial, breakage_.promise, verdict.breach};
-        return false;
+        return reject(Stage::single_fault,
+                      breakage_.promise + " still breaks when two messages overlap");
     }
     for (const ProofTrials::Entry& entry : trials.entries()) {
         const Case& trial = trials.with(entry);
@@ -174,7 +205,11 @@ bool Prover::try_single_faults(Variation& change) {
                                     change.origin != Variation::Origin::repair &&
                                     change.origin != Variation::Origin::usual;
             if (is_refuted || !counterexample_) counterexample_ = {trial, promise, breach};
-            if (is_refuted) return false;
+            if (is_refuted)
+                return reject(
+                    Stage::single_fault,
+                    promise + (is_explained ? " still" : " then") + " breaks under one fault",
+                    entry.fault);
             if (is_explained && !proof.still_broken_by) proof.still_broken_by = entry.fault;
             if (!is_explained && proof.newly_broken.empty()) proof.newly_broken = promise;
         }

@@ -20,11 +20,15 @@ public:
     Prover(TrialRunner& runner, const Scenario& story, const Case& broken, const Breakage& breakage,
            const Patience& patience);
 
-    /// Fills in the price and the proof. Returns false if the change must not be shown: it fails in
-    /// the story, breaks something that held, or only moves the fault of the case.
+    /// Fills in the price and the proof. Returns false if the change must not be offered: it drops
+    /// healthy work, fails in the story, breaks something that held, or only moves the fault of the
+    /// case.
     bool prove(Variation& change);
     /// Why the last change is no fix, if one trial shows that.
     const std::optional<Counterexample>& counterexample() const { return counterexample_; }
+    /// Why `prove` or `removes` last returned false. Nothing if the budget ended, or if the change
+    /// is not valid.
+    const std::optional<Rejection>& rejection() const { return rejection_; }
     /// Whether the violation is gone with this setting.
     bool removes(const Counterexample& violation, const std::vector<std::string>& settings);
 
@@ -42,6 +46,7 @@ private:
         std::size_t next_entry = 0;
     };
 
+    bool reject(Rejection::Stage stage, std::string reason, std::optional<sim::Fault> fault = {});
     std::optional<TrialResult> run(const Case& trial, std::uint64_t most_events);
     std::vector<Violation> violations_in(const TrialResult& result) const;
     bool try_single_faults(Variation& change);
@@ -64,6 +69,7 @@ private:
     /// With the group of the node at which each fired, unless that is a server.
     std::optional<std::set<std::pair<FaultClass, std::string>>> faults_of_case_;
     std::optional<Counterexample> counterexample_;
+    std::optional<Rejection> rejection_;
 };
 
 }  // namespace redeliver::scenarios

@@ -89,8 +89,8 @@ bool only_helps(const Scenario& story, const Counterexample& violation, const Re
 
 }  // namespace
 
-Redesigned search_redesigns(Prover& prover, const Scenario& story,
-                            const Counterexample& violation) {
+Redesigned search_redesigns(Prover& prover, const Scenario& story, const Counterexample& violation,
+                            Rejections& rejections) {
     Redesigned found;
     std::set<std::set<std::string>> seen;
     std::set<std::string> accepted;  // Families, whose stronger forms are not tried.
@@ -113,15 +113,21 @@ Redesigned search_redesigns(Prover& prover, const Scenario& story,
                 if (accepted.contains(both.family)) continue;
                 auto change = variation_of(both, story);
                 if (!change) continue;
+                change->parts = static_cast<std::size_t>(size);
                 ++found.tried;
-                if (!prover.removes(rest, next.settings) ||
-                    !seen.emplace(both.settings.begin(), both.settings.end()).second)
+                if (!prover.removes(rest, next.settings)) {
+                    if (size == 1 && prover.rejection())
+                        rejections.add(both.family, both.says, *prover.rejection());
                     continue;
+                }
+                if (!seen.emplace(both.settings.begin(), both.settings.end()).second) continue;
                 const bool helps = prover.prove(*change);
+                if (prover.rejection()) rejections.add(both.family, both.says, *prover.rejection());
                 const bool does_harm = !change->harm.empty();
                 if (helps) accepted.insert(both.family);
                 if (helps && (size == 1 || ((change->is_fix() || found.changes.empty()) &&
                                             prover.removes(violation, both.settings)))) {
+                    rejections.accept(both.family);
                     // A limit on outages puts a change last, unless a larger value would lift it.
                     const bool comes_last = change->proof.longest_outage && next.family.empty();
                     found.changes.insert(
@@ -135,9 +141,8 @@ Redesigned search_redesigns(Prover& prover, const Scenario& story,
 }
 
 std::optional<Variation> complete_fix(Prover& prover, const Scenario& story, const Variation& value,
+                                      const Counterexample& rest,
                                       const std::vector<std::string>& others) {
-    const std::optional<Counterexample> rest = prover.counterexample();
-    if (!rest) return {};
     std::optional<Variation> best;
     std::string completed_by;
     for (const std::string& other : others) {
@@ -146,7 +151,7 @@ std::optional<Variation> complete_fix(Prover& prover, const Scenario& story, con
                                            best->price.after.poison_executions > 0);
         if (prover.has_ended() || !may_improve) break;
         if (path_of_setting(other) == path_of_setting(value.setting) ||
-            !prover.removes(*rest, {other}))
+            !prover.removes(rest, {other}))
             continue;
         auto both = variation_of(
             {{value.setting, other},
@@ -156,6 +161,7 @@ std::optional<Variation> complete_fix(Prover& prover, const Scenario& story, con
         if (best && both->price.after.poison_executions >= best->price.after.poison_executions)
             continue;
         both->origin = value.origin;
+        both->parts = 2;
         best = std::move(both);
         completed_by = path_of_setting(other);
     }

@@ -114,8 +114,8 @@ std::string half_done(const std::vector<Compared>& all, const Variation& change)
 
 }  // namespace
 
-std::string harm_of(TrialRunner& runner, const Scenario& story, const Case& broken,
-                    const Variation& change) {
+SideEffects side_effects_of(TrialRunner& runner, const Scenario& story, const Case& broken,
+                            const Variation& change) {
     if (system_of(story).handler_steps().empty()) return {};
     std::vector<Compared> all;
     Case trial;
@@ -126,12 +126,12 @@ std::string harm_of(TrialRunner& runner, const Scenario& story, const Case& brok
         trial.plan.messages.resize(std::min(trial.plan.messages.size(), most_compared_messages));
         compare(runner, trial, change.setting, all);
     }
-    if (std::string harm = longer_wait(all); !harm.empty()) return harm;
+    std::string wait = longer_wait(all);
     // A new branch may run only in the case, with its race or its fault.
     if (change.drops_messages ||
         (broken.plan.faults.empty() && broken.plan.messages.size() <= most_compared_messages))
         compare(runner, broken, change.setting, all);
-    return half_done(all, change);
+    return {std::move(wait), half_done(all, change)};
 }
 
 }  // namespace redeliver::scenarios

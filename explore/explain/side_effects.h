@@ -7,10 +7,16 @@
 
 namespace redeliver::scenarios {
 
+/// What a change does to healthy messages. Each member is a clause, or empty.
+struct SideEffects {
+    std::string longer_wait;  ///< A message waits far longer for an effect.
+    std::string half_done;    ///< A message keeps one effect and loses a later one.
+};
+
 /// A change can keep every promise and still be worse than the bug. This runs the messages of the
-/// story and of the case without a fault, before and after the change, and returns a clause about
-/// the harm. It is empty if there is none, or if the system does not list its effects.
-std::string harm_of(TrialRunner& runner, const Scenario& story, const Case& broken,
-                    const Variation& change);
+/// story and of the case without a fault, before and after the change. It finds nothing if the
+/// system does not list its effects.
+SideEffects side_effects_of(TrialRunner& runner, const Scenario& story, const Case& broken,
+                            const Variation& change);
 
 }  // namespace redeliver::scenarios

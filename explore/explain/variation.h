@@ -19,6 +19,7 @@ struct Price {
     properties::Outcomes before;
     properties::Outcomes after;
     std::uint64_t seeds = most_seeds;
+    std::uint64_t broken_before = 0;  ///< The seeds that break the promise without the change.
     /// With the change, a healthy message is retried without end in some seed.
     bool has_endless_retry = false;
     /// With the change, some seed tests the promise. Seeds without faults may never do that.
@@ -84,6 +85,10 @@ struct Variation {
     std::optional<std::string> still_breaks = {};
     Price price = {};
     Proof proof = {};
+    /// How many values or named repairs it combines.
+    std::size_t parts = 1;
+    /// With this value, the failing trial still breaks another promise that needs a repair.
+    bool leaves_a_violation = false;
 
     // Only a Redesign has these.
     std::string says = {};
@@ -96,7 +101,7 @@ struct Variation {
     bool only_retries_longer = false;
     std::vector<std::string> guards = {};
     bool drops_messages = false;
-    /// What it does to healthy messages, as a clause. Empty if it does no harm.
+    /// How it holds up healthy messages, as a clause. Empty if it does not.
     std::string harm = {};
     /// The command line adds it, because only that knows how the story was run.
     std::optional<FixCheck> check = {};

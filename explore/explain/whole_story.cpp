@@ -1,5 +1,7 @@
 #include "explore/explain/whole_story.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "explore/search/campaign.h"
@@ -10,6 +12,7 @@
 #include "scenarios/json/bad_input.h"
 #include "sim/choices.h"
 #include "sim/fault_table.h"
+#include "sim/words.h"
 
 namespace redeliver::scenarios {
 
@@ -57,9 +60,24 @@ void add_broken(const TrialResult& result, std::vector<std::string>& broken) {
             broken.emplace_back(each.name);
 }
 
-bool does_more_harm(const Price& price) {
-    return price.after.lost > price.before.lost ||
-           price.after.answered_twice > price.before.answered_twice;
+bool breaks_a_promise(const Scenario& story, const TrialResult& result) {
+    return std::ranges::any_of(result.verdicts, [&](const PromiseVerdict& each) {
+        return each.verdict.holds == Holds::violated && !is_a_cost(story, each.name);
+    });
+}
+
+std::string more_text(std::string_view what, std::uint64_t before, std::uint64_t after,
+                      std::uint64_t seeds) {
+    return fmt::format("more messages are {} in {}: {} instead of {}", what,
+                       sim::counted(seeds, "seed"), sim::grouped(after), sim::grouped(before));
+}
+
+std::string slower_text(const Price& price) {
+    const auto after = price.after.waits.percentile(100);
+    if (!after) return "some message then never gets its answer";
+    return fmt::format("the longest wait grows from {} to {}",
+                       sim::length(price.before.waits.percentile(100).value()),
+                       sim::length(*after));
 }
 
 bool is_much_slower(const Price& price) {
@@ -82,6 +100,7 @@ WholeStory::WholeStory(TrialRunner& runner, const Scenario& story, std::string p
 
 std::optional<Price> WholeStory::price_of(const std::string& setting, Change change) {
     counterexample_.reset();
+    rejection_.reset();
     if (!before_) before_ = run(story_, Until::baseline_is_known, {first_seed, Price::most_seeds});
     if (!before_) return {};
     const std::uint64_t seeds = before_->seeds;
@@ -94,10 +113,15 @@ std::optional<Price> WholeStory::price_of(const std::string& setting, Change cha
         const auto after = run(changed, Until::one_is_worse, {first_seed, seeds});
         const bool was_tested =
             before_->has_held || std::ranges::count(before_->broken, promise_) > 0;
-        if (!after || (was_tested && !after->has_held)) return {};
-        Price price{before_->outcomes, after->outcomes, seeds, after->has_endless_retry,
-                    after->has_held};
-        if (does_more_harm(price)) return {};
+        if (!after) return {};
+        if (was_tested && !after->has_held) return reject("no seed then tests " + promise_);
+        Price price{before_->outcomes,   after->outcomes,          seeds,
+                    before_->violations, after->has_endless_retry, after->has_held};
+        if (price.after.lost > price.before.lost)
+            return reject(more_text("lost", price.before.lost, price.after.lost, seeds));
+        if (after->forbidden_duplicates > price.before.answered_twice)
+            return reject(more_text("answered twice", price.before.answered_twice,
+                                    price.after.answered_twice, seeds));
         if (change != Change::value) {
             // Its command, which the user pastes next, runs these seeds.
             const Seeds own{1, std::min<std::uint64_t>(story_.seeds, seeds)};
@@ -106,11 +130,12 @@ std::optional<Price> WholeStory::price_of(const std::string& setting, Change cha
         // The story's author has accepted that the repair which it names may take longer, or
         // depend on when the messages arrive.
         const bool is_named = setting == repairing_setting(story_);
-        if (is_much_slower(price) && !is_named) return {};
+        if (is_much_slower(price) && !is_named) return reject(slower_text(price));
         const char first = setting[setting.find('=') + 1];
         const bool is_amount = first >= '0' && first <= '9';
         // They are over some day, and what only waits for that repairs nothing.
-        if (is_amount && after->struck * 100 < before_->struck * 95) return {};
+        if (is_amount && after->struck * 100 < before_->struck * 95)
+            return reject("it only avoids the faults of the story, of which fewer then fire");
         const Instants instants = is_named ? Instants::as_written : Instants::moved;
         if (is_amount && !run(changed, Until::one_is_worse,
                               {first_seed + seeds, confirming_factor * seeds, instants}))
@@ -127,7 +152,6 @@ std::optional<WholeStory::Tally> WholeStory::run(const Scenario& story, Until un
                                                  const Seeds& seeds) {
     Tally tally;
     std::uint64_t events = 0;
-    std::uint64_t violations = 0;
     const AddressBook book = survey(runner_, story);
     Scenario later = story;
     if (seeds.instants == Instants::moved)
@@ -152,9 +176,17 @@ std::optional<WholeStory::Tally> WholeStory::run(const Scenario& story, Until un
         if (worse != nullptr) {
             counterexample_ = {make_case(later, plan, seed, result), std::string(worse->name),
                                worse->verdict.breach};
-            return {};
+            const std::string_view what = worse->verdict.holds != Holds::violated
+                                              ? "cannot be checked, because the trial never ends,"
+                                          : worse->name == promise_ ? "still breaks"
+                                                                    : "then breaks";
+            return reject(
+                fmt::format("{} {} in seed {}{}", worse->name, what, seed,
+                            seeds.instants == Instants::moved ? ", if its times are shifted" : ""));
         }
         tally.outcomes.add(result.outcomes);
+        if (breaks_a_promise(story_, result))
+            tally.forbidden_duplicates += result.outcomes.answered_twice;
         tally.struck += plan.faults.size() - result.inert_faults.size();
         tally.has_held |= verdict_of(result, promise_).holds == Holds::holds;
         tally.has_endless_retry |= result.has_endless_healthy_retry;
@@ -162,12 +194,17 @@ std::optional<WholeStory::Tally> WholeStory::run(const Scenario& story, Until un
         add_broken(result, tally.broken);
         ++tally.seeds;
         events += result.events;
-        if (verdict_of(result, promise_).holds == Holds::violated) ++violations;
+        if (verdict_of(result, promise_).holds == Holds::violated) ++tally.violations;
         if (until == Until::baseline_is_known && events >= baseline_events_ &&
-            violations >= fewest_violations)
+            tally.violations >= fewest_violations)
             break;
     }
     return tally;
+}
+
+std::nullopt_t WholeStory::reject(std::string reason) {
+    rejection_ = Rejection{Rejection::Stage::whole_story, std::move(reason)};
+    return std::nullopt;
 }
 
 const PromiseVerdict* WholeStory::worse_verdict(const TrialResult& result) const {

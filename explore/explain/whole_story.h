@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "explore/explain/rejections.h"
 #include "explore/explain/variation.h"
 #include "explore/trial/trial.h"
 #include "explore/trial/trial_budget.h"
@@ -23,12 +24,14 @@ public:
     /// The last two may take longer than the story as it is, and do not depend on luck.
     enum class Change : std::uint8_t { value, two_values, redesign };
     /// Nothing when the change is no repair there: the promise breaks, or another one that the
-    /// story keeps as it is, or more messages are lost or answered twice, or the longest wait more
-    /// than triples, or an amount is such that faults come too late to strike. Nothing either when
-    /// the budget has ended.
+    /// story keeps as it is, or more messages are lost, or more are answered twice against a
+    /// promise, or the longest wait more than triples, or an amount is such that faults come too
+    /// late to strike. Nothing either when the budget has ended.
     std::optional<Price> price_of(const std::string& setting, Change change = Change::value);
     /// The trial that has ruled out the last change, if one has.
     const std::optional<Counterexample>& counterexample() const { return counterexample_; }
+    /// Why the last change was ruled out. Nothing if the budget ended, or if it is no valid change.
+    const std::optional<Rejection>& rejection() const { return rejection_; }
 
 private:
     struct Tally {
@@ -37,6 +40,10 @@ private:
         bool has_held = false;
         bool has_endless_retry = false;  ///< Of a healthy message.
         std::uint64_t seeds = 0;
+        std::uint64_t violations = 0;  ///< The seeds that break the explained promise.
+        /// Messages that were answered twice in a trial that breaks a promise. If every promise
+        /// holds, the story allows its duplicates.
+        std::uint64_t forbidden_duplicates = 0;
         std::uint64_t events = 0;  ///< Of the longest trial.
         std::uint64_t struck = 0;  ///< Faults, in all trials.
     };
@@ -49,6 +56,7 @@ private:
     };
     /// Nothing when the budget has ended, or one trial was worse and that was the question.
     std::optional<Tally> run(const Scenario& story, Until until, const Seeds& seeds);
+    std::nullopt_t reject(std::string reason);
     /// The verdict which shows that the change is no repair, or null.
     const PromiseVerdict* worse_verdict(const TrialResult& result) const;
 
@@ -59,6 +67,7 @@ private:
     std::uint64_t baseline_events_;  ///< The share of the budget for the unchanged story.
     std::optional<Tally> before_;
     std::optional<Counterexample> counterexample_;
+    std::optional<Rejection> rejection_;
 };
 
 }  // namespace redeliver::scenarios

@@ -34,7 +34,7 @@
  * }} Fix
  * @typedef {{
  *     page: string, fixes: Fix[], violation?: Violation, places?: FaultPlace[], needs_fault?: boolean, shrunk?: string,
- *     is_complete?: boolean,
+ *     is_complete?: boolean, rejected?: string[],
  * }} Explained
  */
 

@@ -93,7 +93,7 @@ function reasonOf({evidence, why}, needsFault = true) {
  * @param {(fix: Fix) => void} apply
  * @returns {Child[]}
  */
-function fixList({fixes, is_complete}, apply) {
+function fixList({fixes, is_complete, rejected = []}, apply) {
     const proven = fixes.filter((fix) => fix.is_proven);
     const others = fixes.filter((fix) => !fix.is_proven);
     /** @param {Fix} fix */
@@ -118,5 +118,7 @@ function fixList({fixes, is_complete}, apply) {
         proven.length > 0 ? tag("ul", {class: "fixes"}, proven.map(item)) : tag("p", {class: "soft"}, none),
         others.length > 0 &&
             tag("details", {}, tag("summary", {}, `${counted(others.length, "change")} that only ${others.length === 1 ? "helps" : "help"}`), tag("ul", {class: "fixes"}, others.map(item))),
+        rejected.length > 0 &&
+            tag("ul", {class: "fixes"}, rejected.map((text) => tag("li", {}, tag("span", {}, tag("b", {}, "Rejected: "), text)))),
     ];
 }

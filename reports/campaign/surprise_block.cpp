@@ -210,6 +210,13 @@ std::string nearest_pass(const DescribedTrial& described, const Look& look) {
     return {};
 }
 
+/// Beside a change that helps, the rejected ones are left to `explain`.
+std::string why_no_fix(const scenarios::Explanation& explanation, const Look& look) {
+    if (explanation.rejected.empty() || !explanation.partial.empty()) return {};
+    return no_fix_line(explanation, story_indent, look) +
+           rejected_lines(explanation, story_indent, look);
+}
+
 std::string replay_lines(const SurpriseReport& surprise, const std::optional<Replays>& replays,
                          const ExplainedCase* explained,
                          const std::optional<DescribedTrial>& described, const Look& look) {
@@ -222,7 +229,8 @@ std::string replay_lines(const SurpriseReport& surprise, const std::optional<Rep
     }
     if (replays) text += labelled_line(surprise.seed ? "same seed" : "one seed", replays->by_seed);
     if (replays && replays->as_page) text += labelled_line("as a page", *replays->as_page);
-    if (described) text += nearest_pass(*described, look);
+    if (described)
+        text += nearest_pass(*described, look) + why_no_fix(described->explanation, look);
     if (replays && replays->explanation) text += labelled_line("explain", *replays->explanation);
     return text;
 }

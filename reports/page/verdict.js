@@ -382,6 +382,8 @@ function show_prevented(trial) {
         );
     if (passing.length === 0 && about.neighbours?.length)
         lines.push(remedy("–", ["No change that was tried is proven to fix it under every single fault."]));
+    for (const text of JSON.parse(document.getElementById("closest")?.textContent ?? "[]"))
+        lines.push(remedy("✗", [el("b", {}, "Tried: "), text]));
     const {chance} = about.explanation ?? {};
     if (chance?.after)
         lines.push(

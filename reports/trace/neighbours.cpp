@@ -129,6 +129,11 @@ void add_explanation(const WhyBroken& why, const std::string& replay, Trace& tra
     added.promise = why.promise;
     for (const scenarios::Variation& each : explanation.passing)
         added.passing.push_back(title_of(each));
+    if (explanation.passing.empty())
+        for (const scenarios::Variation& each : explanation.partial)
+            if (each.proof.is_finished) added.closest.push_back(fix_summary(each));
+    for (const scenarios::Rejection& each : explanation.rejected)
+        added.closest.push_back(rejection_text(each));
     const scenarios::LastChance& chance = explanation.last_chance;
     TraceChance& last = added.chance.emplace();
     // The trials may have been used up before any future was tried.

@@ -216,6 +216,9 @@ struct TraceExplanation {
     std::string original;              ///< Of a trial that was shrunk: shows it as it was before.
     std::vector<std::string> passing;  ///< Titles of neighbours that keep it, the nearest first.
     std::optional<TraceChance> chance;
+    /// If there is no fix: the changes that came closest, each with its reason. Only the page shows
+    /// them, and a trace file does not store them.
+    std::vector<std::string> closest = {};
 };
 
 struct Trace {

@@ -171,30 +171,10 @@ std::string fix_lines(const ExplainedCase& explained, const Variation& fix, cons
     else
         text = labelled(label, tone, options + " " + value_text(fix), look);
     text += edits_text(fix, label_width, look);
-    const std::string proof =
-        fmt::format("{}; the whole story with {}: {}", proof_text(fix.proof),
-                    counted(fix.price.seeds, "new seed"), price_text(fix.price));
+    const std::string proof = proof_text(fix.proof) + "; " + price_text(fix.price);
     text += labelled("", Tone::plain, with_arrows(proof, look.charset), look);
     if (fix.says.empty() || !fix.check) text += command_line(explained, with_option(fix));
     return text + check_text(fix, 0, look);
-}
-
-std::string changes_tried(const Explanation& explanation, const Look& look) {
-    std::string tried = fmt::format("{} tried", counted(explanation.variations, "change"));
-    const bool has_ended = explanation.extent == Explanation::Extent::budget_ended;
-    const bool has_fix = !explanation.passing.empty();
-    const bool does_harm = std::ranges::any_of(
-        explanation.partial, [](const Variation& each) { return !each.harm.empty(); });
-    if (explanation.variations == 0 && !has_ended)
-        tried = "none of the repairs that redeliver knows fits this design";
-    else if (!has_fix && does_harm)
-        tried += ", and none was shown to keep the promise without doing harm";
-    else if (!has_fix)
-        tried +=
-            ", and none was shown to keep the promise in the whole story and under every single "
-            "fault";
-    if (has_ended) tried += "; the budget ran out before all were tried";
-    return labelled(has_fix ? "" : "no fix", Tone::faint, tried, look);
 }
 
 std::string variation_lines(const ExplainedCase& explained, const Look& look) {
@@ -203,7 +183,9 @@ std::string variation_lines(const ExplainedCase& explained, const Look& look) {
     std::string text;
     for (const Variation& each : explanation.suggestions())
         text += fix_lines(explained, each, look);
-    return text + changes_tried(explanation, look);
+    if (!explanation.passing.empty())
+        return text + labelled("", Tone::faint, tried_text(explanation), look);
+    return no_fix_line(explanation, 0, look) + text + rejected_lines(explanation, 0, look);
 }
 
 // ------------------------------------------------------------------ the last chance
@@ -339,13 +321,15 @@ std::string reason_and_fix(const ExplainedCase& explained, const Look& look) {
     text += need_lines(explained, look);
     if (explanation.hints == scenarios::Hints::hidden) return text;
     text += "\n";
-    if (explanation.passing.empty()) text += changes_tried(explanation, look);
-    for (const Variation& each : explanation.suggestions())
-        if (each.harm.empty()) return text + fix_lines(explained, each, look);
-    // A harmful change gets no command to paste.
-    if (!explanation.partial.empty())
-        text += labelled("helps", Tone::uncertain, fix_summary(explanation.partial.front()), look);
-    return text;
+    if (explanation.passing.empty()) text += no_fix_line(explanation, 0, look);
+    const std::vector<Variation> all = explanation.suggestions();
+    const auto harmless =
+        std::ranges::find_if(all, [](const Variation& each) { return each.harm.empty(); });
+    if (harmless != all.end())
+        text += fix_lines(explained, *harmless, look);
+    else if (!all.empty())  // A harmful change gets no command to paste.
+        text += labelled("helps", Tone::uncertain, fix_summary(all.front()), look);
+    return text + rejected_lines(explanation, 0, look);
 }
 
 std::string explanation_text(const ExplainedCase& explained, Verbosity verbosity,

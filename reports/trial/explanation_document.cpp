@@ -132,6 +132,12 @@ Json variation_json(const ExplainedCase& explained, const Variation& variation) 
     return json;
 }
 
+Json rejection_json(const scenarios::Rejection& rejection) {
+    return {{"change", rejection.change},
+            {"reason", rejection.reason},
+            {"fault", rejection.fault ? Json(fault_text(*rejection.fault)) : Json()}};
+}
+
 Json chance_json(const ExplainedCase& explained) {
     const scenarios::LastChance& chance = explained.explanation.last_chance;
     const bool is_halved = chance.search == scenarios::LastChance::Search::halving;
@@ -186,7 +192,8 @@ std::string explanation_document(const ExplainedCase& explained) {
                        {{"tried", explanation.variations},
                         {"complete", explanation.extent == Explanation::Extent::complete},
                         {"passing", passing},
-                        {"partial", partial}}},
+                        {"partial", partial},
+                        {"rejected", json_list(explanation.rejected, rejection_json)}}},
                       {"last_chance", chance_json(explained)}});
 }
 

@@ -20,6 +20,15 @@ std::string outage_text(sim::Duration time) {
            (seconds < 120 ? counted(seconds, "second") : counted(seconds / 60, "minute"));
 }
 
+constexpr std::size_t fix_label_width = 12;
+
+std::string labelled_at(std::string_view label, Tone tone, std::size_t margin,
+                        const std::string& text, const Look& look) {
+    const std::string start(margin, ' ');
+    return paragraph(start + painted(tone, label, look), start + std::string(label),
+                     margin + fix_label_width, text, look);
+}
+
 }  // namespace
 
 std::string_view fix_label(const scenarios::Variation& change) {
@@ -83,21 +92,45 @@ std::string edits_text(const scenarios::Variation& change, std::size_t indent, c
 
 std::string check_text(const scenarios::Variation& change, std::size_t margin, const Look& look) {
     if (!change.check) return {};
-    constexpr std::size_t label_width = 12;
-    const std::string start(margin, ' ');
     std::string text;
-    const auto add = [&](const std::string& label, const std::string& sentence) {
-        text += paragraph(start + painted(Tone::uncertain, label, look), start + label,
-                          margin + label_width, sentence, look);
+    const auto add = [&](std::string_view label, const std::string& sentence) {
+        text += labelled_at(label, Tone::uncertain, margin, sentence, look);
     };
     for (const std::string& sentence : change.check->remains)
         add(text.empty() ? "remains" : "", sentence);
     // A command is not wrapped, because it is to be copied.
-    text += fmt::format("{}{:{}}{}\n", start, "check", label_width,
+    text += fmt::format("{:{}}{:{}}{}\n", "", margin, "check", fix_label_width,
                         scenarios::printable(change.check->command));
     if (const auto trials = change.check->stopped_after)
         add("", fmt::format("only {} of this check were run, so it may find more",
                             counted(*trials, "trial")));
+    return text;
+}
+
+std::string rejection_text(const scenarios::Rejection& rejection) {
+    return fmt::format("{}; but {}{}", rejection.change, rejection.reason,
+                       rejection.fault ? " (" + fault_text(*rejection.fault) + ")" : "");
+}
+
+std::string tried_text(const scenarios::Explanation& explanation) {
+    const bool has_ended = explanation.extent == scenarios::Explanation::Extent::budget_ended;
+    if (explanation.variations == 0 && !has_ended)
+        return "none of the repairs that redeliver knows fits this design";
+    return counted(explanation.variations, "change") + " tried" +
+           (explanation.passing.empty() ? ", and none is proven" : "") +
+           (has_ended ? "; the budget ran out before all were tried" : "");
+}
+
+std::string no_fix_line(const scenarios::Explanation& explanation, std::size_t margin,
+                        const Look& look) {
+    return labelled_at("no fix", Tone::faint, margin, tried_text(explanation), look);
+}
+
+std::string rejected_lines(const scenarios::Explanation& explanation, std::size_t margin,
+                           const Look& look) {
+    std::string text;
+    for (const scenarios::Rejection& each : explanation.rejected)
+        text += labelled_at("rejected", Tone::faint, margin, rejection_text(each), look);
     return text;
 }
 

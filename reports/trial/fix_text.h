@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "explore/explain/variation.h"
+#include "explore/explain/explain.h"
 #include "reports/text/look.h"
 
 /// The words for a suggested change, in the terminal and on pages.
@@ -23,5 +23,16 @@ std::string proof_text(const scenarios::Proof& proof);
 std::string edits_text(const scenarios::Variation& change, std::size_t indent, const Look& look);
 /// The lines `remains` and `check`, with their labels in column `margin`. Empty without a check.
 std::string check_text(const scenarios::Variation& change, std::size_t margin, const Look& look);
+
+/// `relay=delete; but sent_at_most_once then breaks in seed 7`
+std::string rejection_text(const scenarios::Rejection& rejection);
+/// The line `no fix` with the number of changes, and its label in column `margin`.
+std::string no_fix_line(const scenarios::Explanation& explanation, std::size_t margin,
+                        const Look& look);
+/// A line `rejected` for each change that came closest, with its label in column `margin`.
+std::string rejected_lines(const scenarios::Explanation& explanation, std::size_t margin,
+                           const Look& look);
+/// `12 changes tried`, and whether the budget ran out.
+std::string tried_text(const scenarios::Explanation& explanation);
 
 }  // namespace redeliver::reports

@@ -1,6 +1,10 @@
 #include "reports/trial/outcomes.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <vector>
 
 #include "reports/text/words.h"
 
@@ -10,6 +14,12 @@ namespace {
 
 Json or_null(const std::optional<sim::Duration>& waited) {
     return waited ? Json(waited->count()) : Json();
+}
+
+/// Any change shifts the waits a little, so a difference counts from a quarter on.
+bool differ(const std::optional<sim::Duration>& one, const std::optional<sim::Duration>& other) {
+    if (!one || !other) return one.has_value() != other.has_value();
+    return 4 * std::max(*one, *other) > 5 * std::min(*one, *other);
 }
 
 }  // namespace
@@ -31,20 +41,27 @@ std::string outcomes_text(const properties::Outcomes& outcomes) {
 }
 
 std::string price_text(const scenarios::Price& price) {
-    // Without a promise that needs an effect for each message, nothing counts as lost or late.
-    if (price.before.unawaited > 0 && price.before.unawaited == price.before.messages)
-        return fmt::format("answered twice {} -> {}", grouped(price.before.answered_twice),
-                           grouped(price.after.answered_twice));
-    const std::string poison =
-        price.after.poison_executions == price.before.poison_executions
-            ? ""
-            : fmt::format(", most executions of a poison message {} -> {}",
-                          price.before.poison_executions, price.after.poison_executions);
-    return fmt::format("lost {} -> {}, answered twice {} -> {}, longest wait {} -> {}{}",
-                       grouped(price.before.lost), grouped(price.after.lost),
-                       grouped(price.before.answered_twice), grouped(price.after.answered_twice),
-                       wait_text(price.before.waits.percentile(100)),
-                       wait_text(price.after.waits.percentile(100)), poison);
+    const properties::Outcomes& before = price.before;
+    const properties::Outcomes& after = price.after;
+    std::vector<std::string> changes;
+    const auto compare = [&](std::string_view what, std::uint64_t from, std::uint64_t to) {
+        if (from != to)
+            changes.push_back(fmt::format("{} {} -> {}", what, grouped(from), grouped(to)));
+    };
+    compare("lost", before.lost, after.lost);
+    compare("answered twice", before.answered_twice, after.answered_twice);
+    if (differ(before.waits.percentile(100), after.waits.percentile(100)))
+        changes.push_back(fmt::format("longest wait {} -> {}",
+                                      wait_text(before.waits.percentile(100)),
+                                      wait_text(after.waits.percentile(100))));
+    compare("most executions of a poison message", before.poison_executions,
+            after.poison_executions);
+
+    std::string text = counted(price.seeds, "new seed") + " of the whole story";
+    if (price.broken_before > 0)
+        text += fmt::format(", of which {} broke the promise without the change",
+                            grouped(price.broken_before));
+    return changes.empty() ? text : fmt::format("{}: {}", text, fmt::join(changes, ", "));
 }
 
 Json outcomes_json(const properties::Outcomes& outcomes) {

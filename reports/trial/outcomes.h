@@ -17,7 +17,8 @@ std::string wait_text(const std::optional<sim::Duration>& waited);
 /// their answer within 130ms, 99 % within 31s`
 std::string outcomes_text(const properties::Outcomes& outcomes);
 
-/// `lost 3 -> 0, answered twice 5 -> 0, longest wait never -> 31s`
+/// The seeds of the whole story, how many broke the promise without the change, and only those
+/// numbers that the change moves, such as `lost 3 -> 0, longest wait never -> 31s`.
 std::string price_text(const scenarios::Price& price);
 
 Json outcomes_json(const properties::Outcomes& outcomes);

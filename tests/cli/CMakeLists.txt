@@ -19,6 +19,7 @@ add_layer_tests(cli
         numbers_test.cpp
         output_test.cpp
         own_check_test.cpp
+        own_fixes_test.cpp
         own_program_test.cpp
         own_sweep_test.cpp
         pipeline_state_test.cpp
@@ -34,6 +35,7 @@ add_layer_tests(cli
         explain_test.cpp
         explore_test.cpp
         lesson_test.cpp
+        offered_fixes_test.cpp
         pipeline_coverage_test.cpp
         pipeline_fixes_test.cpp
         pipeline_property_test.cpp

@@ -93,8 +93,9 @@ TEST(PipelineFixes, APauseThatStallsHealthyMessagesIsNoFixAndComesOnce) {
 TEST(PipelineFixes, DroppingAnOrderIsAFixOnlyIfNobodyHasPaid) {
     const Json paid = changes_for("charge-then-stock");
     EXPECT_THAT(paid["passing"], IsEmpty());
-    EXPECT_EQ(paid["partial"].at(0)["proof"]["harm"],
-              "a message then has its call to card, but no row in parcels");
+    EXPECT_THAT(paid["partial"], IsEmpty());
+    EXPECT_EQ(paid["rejected"].at(0)["reason"],
+              "it drops healthy work: a message then has its call to card, but no row in parcels");
     const Json unpaid =
         changes_for("charge-then-stock", {"--set", R"(handlers.pay.steps=["publish paid","ack"])"});
     EXPECT_THAT(unpaid["passing"].dump(), HasSubstr("only if there is enough"));

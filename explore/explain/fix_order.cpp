@@ -1,0 +1,55 @@
+#include "explore/explain/fix_order.h"
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "explore/trial/judgement.h"
+
+namespace redeliver::scenarios {
+
+namespace {
+
+auto rank_of(const Variation& fix) {
+    const bool is_named = fix.origin == Variation::Origin::repair;
+    // Of two republishers, only one multiplies the work on a poison message.
+    return std::tuple(fix.leaves_a_violation && !is_named, fix.parts, !is_named,
+                      fix.price.after.poison_executions);
+}
+
+}  // namespace
+
+bool needs_repair_too(const Scenario& story, std::string_view explained, std::string_view other) {
+    const Expected expected = expected_of(story, other);
+    return expected == Expected::holds ||
+           (expected == Expected::breaks && expected_of(story, explained) == Expected::breaks);
+}
+
+void put_smallest_first(std::vector<Variation>& fixes) {
+    std::ranges::stable_sort(fixes, {}, rank_of);
+    std::set<std::string> earlier;
+    std::vector<Variation> kept;
+    for (Variation& fix : fixes) {
+        const auto is_enough_alone = [&](const std::string& part) {
+            return earlier.contains(part);
+        };
+        if (fix.parts > 1 && std::ranges::any_of(fix.settings(), is_enough_alone)) continue;
+        earlier.insert(fix.setting);
+        kept.push_back(std::move(fix));
+    }
+    fixes = std::move(kept);
+}
+
+void prefer_undoing(std::vector<Variation>& fixes, const std::vector<std::string>& settings) {
+    std::ranges::stable_sort(fixes, {}, [&](const Variation& each) {
+        const std::string path = each.setting.substr(0, each.setting.find('=') + 1);
+        // The order of named repairs says how sound they are, so it stays.
+        const bool undoes =
+            each.says.empty() &&
+            std::ranges::any_of(settings, [&](const auto& set) { return set.starts_with(path); });
+        return std::pair(rank_of(each), !undoes);
+    });
+}
+
+}  // namespace redeliver::scenarios

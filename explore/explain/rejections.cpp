@@ -1,0 +1,63 @@
+#include "explore/explain/rejections.h"
+
+#include <algorithm>
+#include <functional>
+
+#include "explore/shrink/breakage.h"
+
+namespace redeliver::scenarios {
+
+namespace {
+
+constexpr std::size_t most_listed = 3;
+
+}  // namespace
+
+Rejection still_breaks(const std::string& promise) {
+    return {Rejection::Stage::no_effect, promise + " still breaks in the same trial"};
+}
+
+std::optional<Rejection> failure_in(const TrialResult& after, const TrialResult& before,
+                                    const Scenario& story, const std::string& promise) {
+    using enum Rejection::Stage;
+    using properties::Holds;
+    const Holds holds = verdict_of(after, promise).holds;
+    if (holds == Holds::violated) return still_breaks(promise);
+    if (holds == Holds::inconclusive) return Rejection{no_effect, "the same trial then never ends"};
+    // A named repair may prevent the effect that the promise is about, as a barrier does.
+    if (holds == Holds::vacuous && !system_of(story).redesigns(promise))
+        return Rejection{no_effect, "the same trial then does not test " + promise};
+    for (const auto& [name, verdict] : after.verdicts)
+        if (verdict.holds == Holds::violated && verdict_of(before, name).holds != Holds::violated &&
+            std::ranges::count(to_hold(story), name) > 0)
+            return Rejection{failing_trial, std::string(name) + " then breaks in the same trial"};
+    return {};
+}
+
+void Rejections::add(const std::string& family, std::string change, Rejection rejection) {
+    rejection.change = std::move(change);
+    const auto known =
+        std::ranges::find(by_family_, family, &decltype(by_family_)::value_type::first);
+    if (known == by_family_.end())
+        by_family_.emplace_back(family, std::move(rejection));
+    else if (rejection.stage >= known->second.stage)  // A later member is a stronger one.
+        known->second = std::move(rejection);
+}
+
+void Rejections::accept(const std::string& family) { accepted_.push_back(family); }
+
+std::vector<Rejection> Rejections::closest() const {
+    std::vector<Rejection> all;
+    for (const auto& [family, rejection] : by_family_)
+        if (std::ranges::count(accepted_, family) == 0) all.push_back(rejection);
+    std::ranges::stable_sort(all, std::greater{}, &Rejection::stage);
+    const auto does_nothing = [](const Rejection& each) {
+        return each.stage == Rejection::Stage::no_effect;
+    };
+    if (!accepted_.empty() || !std::ranges::all_of(all, does_nothing))
+        std::erase_if(all, does_nothing);
+    all.resize(std::min(all.size(), most_listed));
+    return all;
+}
+
+}  // namespace redeliver::scenarios
