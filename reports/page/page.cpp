@@ -5,7 +5,6 @@
 #include "reports/exports/exports.h"
 #include "reports/page/page_files.h"
 #include "reports/page/page_static.h"
-#include "reports/text/json_text.h"
 #include "reports/text/markup.h"
 #include "reports/trace/effects.h"
 #include "scenarios/story/embedded.h"
@@ -31,16 +30,6 @@ Trace without_unseen_runs(Trace trace) {
     return trace;
 }
 
-std::string data_element(std::string_view id, const std::string& json) {
-    return "<script type=\"application/json\" id=\"" + std::string(id) + "\">" + script_text(json) +
-           "</script>";
-}
-
-std::string closest_changes(const Trace& trace) {
-    if (!trace.explanation || trace.explanation->closest.empty()) return {};
-    return data_element("closest", Json(trace.explanation->closest).text());
-}
-
 }  // namespace
 
 std::string html(const Trace& trace) {
@@ -51,7 +40,9 @@ std::string html(const Trace& trace) {
     derive_drops(shown);
     derive_effects(shown);
     use_story_words(shown);
-    fill(page, "<!-- trace -->", data_element("trace", json(shown)) + closest_changes(trace));
+    fill(
+        page, "<!-- trace -->",
+        "<script type=\"application/json\" id=\"trace\">" + script_text(json(shown)) + "</script>");
     fill(page, "<!-- script -->", "<script>\n" + joined(".js") + "</script>");
     return page;
 }

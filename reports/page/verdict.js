@@ -382,7 +382,7 @@ function show_prevented(trial) {
         );
     if (passing.length === 0 && about.neighbours?.length)
         lines.push(remedy("–", ["No change that was tried is proven to fix it under every single fault."]));
-    for (const text of JSON.parse(document.getElementById("closest")?.textContent ?? "[]"))
+    for (const text of about.explanation?.closest ?? [])
         lines.push(remedy("✗", [el("b", {}, "Tried: "), text]));
     const {chance} = about.explanation ?? {};
     if (chance?.after)

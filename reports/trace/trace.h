@@ -18,11 +18,12 @@
 /// every machine. Times are microseconds since the trial began.
 namespace redeliver::reports {
 
-inline constexpr std::uint32_t trace_version = 5;
+inline constexpr std::uint32_t trace_version = 6;
 /// Version 3 adds how far back a last chance was looked for, the checks and the harm that a story
 /// is there to show, and tells what is only a cost from what is broken. Version 4 adds the node and
 /// the meaning of steps, the node of tables and clocks, and what each column shows.
 /// Version 5 adds the steps of a pipeline's handlers, and the place of steps and faults among them.
+/// Version 6 adds the changes that came closest to a fix.
 inline constexpr std::uint32_t oldest_trace_version = 2;
 
 /// Who has a lane.
@@ -216,8 +217,7 @@ struct TraceExplanation {
     std::string original;              ///< Of a trial that was shrunk: shows it as it was before.
     std::vector<std::string> passing;  ///< Titles of neighbours that keep it, the nearest first.
     std::optional<TraceChance> chance;
-    /// If there is no fix: the changes that came closest, each with its reason. Only the page shows
-    /// them, and a trace file does not store them.
+    /// If there is no fix: the changes that came closest, each with its reason.
     std::vector<std::string> closest = {};
 };
 

@@ -179,6 +179,7 @@ void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceExp
     in("shrunk", it.shrunk);
     in("original", it.original);
     in("passing", it.passing);
+    in("closest", it.closest);
     in("chance", it.chance);
 }
 

@@ -75,13 +75,7 @@ TEST_F(Report, OfATraceIsThatOfItsCase) {
     const Finished finished =
         report_with_neighbours({"one/trace.jsonl", "--out", "other", "--format", "json,html"});
     EXPECT_EQ(finished.out, "other/trace.json\nother/report.html\n") << finished.err;
-    // A trace does not store the changes that came closest to a fix.
-    std::string page = text("one/report.html");
-    const std::size_t closest = page.find(R"(<script type="application/json" id="closest">)");
-    ASSERT_NE(closest, std::string::npos);
-    const std::string end = "</script>";
-    page.erase(closest, page.find(end, closest) + end.size() - closest);
-    EXPECT_EQ(text("other/report.html"), page);
+    EXPECT_EQ(text("other/report.html"), text("one/report.html"));
     EXPECT_EQ(text("other/trace.json"), text("one/trace.json"));
 }
 

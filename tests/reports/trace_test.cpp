@@ -248,8 +248,8 @@ TEST(TraceFile, IsRefusedWithThePlaceWhatWasFoundAndWhatIsAllowed) {
     EXPECT_THAT(refusal(good.substr(0, good.size() - 9)), HasSubstr("t.jsonl:270"));
     EXPECT_THAT(refusal("\xff\xfe{"), AllOf(HasSubstr("t.jsonl:1"), HasSubstr("found UTF-16")));
     EXPECT_THAT(refusal("{}\n"), AllOf(HasSubstr("t.jsonl:1"), HasSubstr("found no trace")));
-    EXPECT_THAT(refusal(with(good, "\"trace\":5", "\"trace\":1")),
-                AllOf(HasSubstr("found version 1"), HasSubstr("allowed are 2 to 5")));
+    EXPECT_THAT(refusal(with(good, "\"trace\":6", "\"trace\":1")),
+                AllOf(HasSubstr("found version 1"), HasSubstr("allowed are 2 to 6")));
     EXPECT_THAT(refusal(with(good, "\"step_count\":269", "\"step_count\":269,\"window\":[9,3]")),
                 AllOf(HasSubstr("/window"), HasSubstr("[9,3]"), HasSubstr("from 1 to 269")));
     EXPECT_THAT(refusal(with(good, "\"number\":3,", "\"number\":4,")),
@@ -271,7 +271,7 @@ TEST(TraceFile, IsRefusedWhereAKeyOccursTwice) {
     const std::string good = write_trace(traced("crash-before-xack").trace);
     EXPECT_THAT(refusal(with(good, "\"seed\":1,", "\"seed\":1,\"seed\":2,")),
                 AllOf(HasSubstr("t.jsonl:1"), HasSubstr("key 'seed' occurs twice")));
-    EXPECT_THAT(refusal(with(good, "\"trace\":5,", "\"trace\":5,\"trace\":2,")),
+    EXPECT_THAT(refusal(with(good, "\"trace\":6,", "\"trace\":6,\"trace\":2,")),
                 HasSubstr("key 'trace' occurs twice"));
     EXPECT_THAT(refusal(with(good, "\"totals\":{", "\"totals\":{\"lost\":7,")),
                 AllOf(HasSubstr("/totals"), HasSubstr("key 'lost' occurs twice")));
@@ -285,7 +285,7 @@ TEST(TraceFile, OfVersion2SaysWhatOneOfTodaySays) {
     trace.complaints = {trace.promises.front().name + " was expected to hold and broke"};
     trace.promises.front().is_accused = true;
     const std::string today = write_trace(trace);
-    std::string old = with(today, "\"trace\":5", "\"trace\":2");
+    std::string old = with(today, "\"trace\":6", "\"trace\":2");
     for (const std::string_view added :
          {"\"harm\":\"ANSWERED TWICE\",", "\"is_accused\":true,", "\"is_cost\":true,"})
         old = with(old, added, "");
@@ -341,7 +341,7 @@ TEST(TraceFile, OfVersion3HasItsLeasesInTheDatabase) {
 
 TEST(TraceFile, OfVersion4IsTakenAtItsWord) {
     const Trace trace = read_trace(
-        with(released_trace("version-3-tiny.jsonl"), "\"trace\":3", "\"trace\":5"), "new.jsonl");
+        with(released_trace("version-3-tiny.jsonl"), "\"trace\":3", "\"trace\":6"), "new.jsonl");
     for (const TraceStep& step : trace.steps) EXPECT_EQ(step.node + step.meaning, "");
 }
 
