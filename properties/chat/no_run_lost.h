@@ -5,13 +5,15 @@
 
 namespace redeliver::properties {
 
-/// `no_run_lost`: the second headline promise. Whoever had a row once is owed an end, also when a
-/// loss of the database took the row away.
+/// `no_run_lost`: the second headline promise. A run that had a row once, or whose id a user was
+/// told, must end as failed, or as done with a reply. That holds even if the database loses the
+/// row.
 class NoRunLost final : public Fold<NoRunLost> {
 public:
     explicit NoRunLost(const Terms& terms = {});
 
     void on(const sim::Step& step, const model::Accepted&);
+    void on(const sim::Step&, const model::Answered& answered);
     void on(const sim::Step& step, const model::StatusChanged& changed);
     void on(const sim::Step& step, const model::ReplyStored&);
     void on(const sim::Step& step, const model::DatabaseForgot& forgot);
@@ -20,7 +22,8 @@ private:
     struct Run {
         bool is_accepted = false;
         model::Status status = model::Status::none;
-        bool has_reply = false;
+        bool was_told = false;
+        std::uint32_t replies = 0;
     };
 
     void settle() override;

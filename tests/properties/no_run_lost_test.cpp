@@ -11,15 +11,15 @@ using namespace story;
 using What = model::DatabaseForgot::What;
 
 TEST(NoRunLost, HoldsWhenEveryAcceptedRunEndsDoneOrFailed) {
-    const History steps =
-        history({accepted(run(1)), became(run(1), Status::done), accepted(run(2)), failed(run(2))});
+    const History steps = history({accepted(run(1)), replied(run(1)), became(run(1), Status::done),
+                                   accepted(run(2)), failed(run(2))});
 
     EXPECT_EQ(judge(NoRunLost{}, steps).holds, Holds::holds);
 }
 
 TEST(NoRunLost, IsBrokenByARunThatStaysPending) {
-    const History steps = history(
-        {accepted(run(6)), added(run(6), 10), accepted(run(7)), became(run(7), Status::done)});
+    const History steps = history({accepted(run(6)), added(run(6), 10), accepted(run(7)),
+                                   replied(run(7)), became(run(7), Status::done)});
 
     const Verdict verdict = judge(NoRunLost{}, steps);
 
@@ -63,11 +63,25 @@ TEST(NoRunLost, IsOwedTheEndThatALossUndid) {
     EXPECT_EQ(judge(NoRunLost{}, steps).evidence, "was never answered");
 }
 
-TEST(NoRunLost, DoesNotMindTheReplyThatALossTook) {
-    const History steps = history({accepted(run(6)), replied(run(6)), became(run(6), Status::done),
-                                   database_forgot(run(6), What::reply)});
+TEST(NoRunLost, IsBrokenByARunThatIsDoneWithoutAReply) {
+    EXPECT_EQ(
+        judge(NoRunLost{}, history({accepted(run(6)), became(run(6), Status::done)})).evidence,
+        "is marked as done, but has no reply");
+}
 
-    EXPECT_EQ(judge(NoRunLost{}, steps).holds, Holds::holds);
+TEST(NoRunLost, IsBrokenOnlyWhenALossTakesTheLastReply) {
+    std::vector<sim::Step> steps = {accepted(run(6)), replied(run(6)), replied(run(6)),
+                                    became(run(6), Status::done),
+                                    database_forgot(run(6), What::reply)};
+    EXPECT_EQ(judge(NoRunLost{}, history(steps)).holds, Holds::holds);
+
+    steps.push_back(database_forgot(run(6), What::reply));
+    EXPECT_EQ(judge(NoRunLost{}, history(steps)).holds, Holds::violated);
+}
+
+TEST(NoRunLost, IsBrokenByAnIdThatAUserWasToldAndThatNeverGetsARow) {
+    EXPECT_EQ(judge(NoRunLost{}, history({submitted(run(6)), answered(run(6), run(6))})).evidence,
+              "was told to a user, but never got a row");
 }
 
 }  // namespace no_run_lost_test
