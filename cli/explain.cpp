@@ -116,12 +116,14 @@ private:
             keep(best);
         };
         try {
-            return explore::explain_case(
-                runner_, broken,
-                {.promise = promise_, .patience = options_.patience, .improved = improve},
-                {.patience = options_.patience,
-                 .story = explored_ ? &*explored_ : nullptr,
-                 .hints = options_.hints});
+            return explore::explain_case(runner_, broken,
+                                         {.promise = promise_,
+                                          .patience = options_.patience,
+                                          .improved = improve,
+                                          .simplify = scenarios::Simplify::kinds_of_faults},
+                                         {.patience = options_.patience,
+                                          .story = explored_ ? &*explored_ : nullptr,
+                                          .hints = options_.hints});
         } catch (const scenarios::Interrupted&) {
             runner_.attend({});
             return explore::explain_case(runner_, smallest,

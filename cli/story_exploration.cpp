@@ -119,8 +119,10 @@ const explore::ExplainedCase* StoryExploration::explain(std::string_view promise
     // Shrinking, the seeds and the proof each get this time.
     if (options_.seconds && std::chrono::seconds(*options_.seconds) < 3 * patience.length())
         patience.time = std::chrono::milliseconds(std::chrono::seconds(*options_.seconds)) / 3;
-    auto explained = explore::explain_briefly(runner_, std::move(found), std::string(promise),
-                                              patience, options_.hints, &story_.scenario);
+    const bool has_all_faults = options_.variants.empty() && options_.left_out.empty();
+    auto explained = explore::explain_briefly(
+        runner_, std::move(found), std::string(promise), patience, options_.hints, &story_.scenario,
+        has_all_faults ? scenarios::Simplify::kinds_of_faults : scenarios::Simplify::plan_only);
     if (!explained) return nullptr;
     add_fix_checks(*explained, story_,
                    {.command = explore_check(options_),

@@ -58,6 +58,16 @@ void noted_line(const StepContext& context, Line& line) {
     line.detail = context.text(what.how);
 }
 
+/// `relay records Shipped for o-1 (order=o-1)`, for an event that is named after its C++ type.
+std::string event_sentence(const StepContext& context) {
+    const Line line = context.line();
+    if (line.what.empty() || line.what.front() < 'A' || line.what.front() > 'Z' || line.who.empty())
+        return plain_sentence(line);
+    return fmt::format("{} records {}{}{}", line.who, line.what,
+                       line.about.empty() ? "" : " for " + line.about,
+                       line.detail.empty() ? "" : " (" + line.detail + ")");
+}
+
 void stored_line(const StepContext& context, Line& line) {
     const auto& what = context.payload<Stored>();
     const std::lock_guard lock(event_types().mutex);
@@ -75,7 +85,7 @@ std::string stored_sentence(const StepContext& context) {
             event_types().by_name.find(context.recording.text(context.payload<Stored>().type));
         if (found != event_types().by_name.end()) text = found->second.sentence;
     }
-    if (text.empty()) return plain_sentence(context.line());
+    if (text.empty()) return event_sentence(context);
     for (const auto& [name, value] :
          {std::pair<std::string_view, std::string>{"{who}", context.who()},
           {"{message}", context.subject()}})
@@ -110,7 +120,12 @@ void requested_line(const StepContext& context, Line& line) {
 }
 
 std::string requested_sentence(const StepContext& context) {
-    return fmt::format("{} arrives, with {}", context.subject(), context.line().detail);
+    const auto& what = context.payload<MessageArrived>();
+    constexpr std::array contents = {"", "; it is poison, so its work always fails",
+                                     "; its work always crashes the process",
+                                     "; its work fails at first"};
+    return fmt::format("{} arrives, with key {}{}", context.subject(), what.key,
+                       what.content < contents.size() ? contents[what.content] : "");
 }
 
 constexpr auto steps_of_actors = std::to_array<StepInfo>({
@@ -124,7 +139,11 @@ constexpr auto steps_of_actors = std::to_array<StepInfo>({
      .line = work_finished_line,
      .sentence = work_finished_sentence,
      .weight = 58},
-    {.kind = Noted::kind, .name = "Noted", .line = noted_line, .weight = 85},
+    {.kind = Noted::kind,
+     .name = "Noted",
+     .line = noted_line,
+     .sentence = event_sentence,
+     .weight = 85},
     {.kind = Stored::kind,
      .name = "Stored",
      .line = stored_line,

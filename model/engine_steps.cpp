@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "model/actor_steps.h"
+#include "model/request_name.h"
 #include "model/step_info.h"
 #include "model/subjects.h"
 #include "sim/happenings.h"
@@ -14,31 +15,51 @@ namespace {
 
 using namespace sim;
 
-std::string cut_text(const StepContext& context, const Cut& cut) {
-    std::string operation = context.operation(cut.operation);
-    switch (cut.phase) {
-    case CutAt::unsent: return fmt::format("before its {} was sent", operation);
-    case CutAt::in_flight: return fmt::format("before its {} was answered", operation);
-    case CutAt::working: return fmt::format("in the middle of its {}", operation);
+/// Whether the request that a crash has cut off had got as far as this kind of step before.
+template <class Stage>
+bool had_reached(const StepContext& context, const Step& cut_step) {
+    const Cut& cut = *cut_step.as<Cut>();
+    for (const Step* step = context.recording.find(cut_step.previous); step != nullptr;
+         step = context.recording.find(step->previous)) {
+        const auto* const stage = step->as<Stage>();
+        if (stage != nullptr && stage->operation == cut.operation &&
+            stage->occurrence == cut.occurrence)
+            return true;
     }
-    return operation;
+    return false;
 }
 
-/// The first operation about a run that a crash cut, if any. Cuts follow their crash.
-const Step* first_cut_run(const StepContext& context) {
+std::string cut_text(const StepContext& context, const Step& cut_step) {
+    const Cut& cut = *cut_step.as<Cut>();
+    const std::string request = request_name(context.operation(cut.operation));
+    if (cut.phase == CutAt::unsent) return fmt::format("before its {} was sent", request);
+    if (cut.phase == CutAt::working) return fmt::format("in the middle of its {}", request);
+    if (had_reached<Arrived>(context, cut_step)) return fmt::format("just after its {}", request);
+    return had_reached<Replied>(context, cut_step)
+               ? fmt::format("after its {} was executed, before the reply", request)
+               : fmt::format("just after its {} was sent", request);
+}
+
+/// The message whose work has crashed the process, if that is what happened.
+Subject killer_of(const StepContext& context) {
+    const Step* const cause = context.recording.find(context.step.cause);
+    const bool is_work = cause != nullptr && (cause->as<WorkStarted>() != nullptr ||
+                                              cause->as<WorkFinished>() != nullptr);
+    return is_work ? cause->subject : Subject::none;
+}
+
+/// The operation that a crash has cut off. Of several, it is the one at which the crash came. Null
+/// if none was about that message. Cuts follow their crash.
+const Step* cut_by_crash(const StepContext& context) {
+    const Step* const cause = context.recording.find(context.step.cause);
+    const bool is_at_message = cause != nullptr && is_run(cause->subject);
     const auto& steps = context.recording.steps;
     for (std::size_t next = context.step.number; next < steps.size(); ++next) {
-        if (steps[next].as<Cut>() == nullptr || steps[next].cause != context.step.number) break;
-        if (is_run(steps[next].subject)) return &steps[next];
+        const Step& cut = steps[next];
+        if (cut.as<Cut>() == nullptr || cut.cause != context.step.number) break;
+        if (is_at_message ? cut.subject == cause->subject : is_run(cut.subject)) return &cut;
     }
     return nullptr;
-}
-
-/// Why a process died when no fault of the plan says so.
-std::string crash_cause(const StepContext& context) {
-    const Step* const cause = context.recording.find(context.step.cause);
-    if (cause == nullptr || cause->as<WorkStarted>() == nullptr) return context.by_fault();
-    return ", killed by the work on " + context.text(cause->subject);
 }
 
 void fault_fired_line(const StepContext& context, Line& line) {
@@ -50,19 +71,20 @@ void fault_fired_line(const StepContext& context, Line& line) {
 void crashed_line(const StepContext& context, Line& line) {
     const bool is_machine = context.payload<Crashed>().of == CrashOf::machine;
     line.what = is_machine ? "machine lost" : "crash";
-    const Step* const cut = first_cut_run(context);
-    if (cut != nullptr) {
+    if (const Step* const cut = cut_by_crash(context)) {
         line.about = context.text(cut->subject);
-        line.detail = cut_text(context, *cut->as<Cut>());
+        line.detail = cut_text(context, *cut);
     } else {
         line.detail = is_machine ? "with what it had not flushed" : "its process dies";
     }
-    line.detail += crash_cause(context);
+    const Subject killer = killer_of(context);
+    line.detail += killer == Subject::none ? context.by_fault()
+                                           : ", killed by the work on " + context.text(killer);
 }
 
 void cut_line(const StepContext& context, Line& line) {
     line.what = "cut off";
-    line.detail = cut_text(context, context.payload<Cut>());
+    line.detail = cut_text(context, context.step);
 }
 
 void restarted_line(const StepContext& context, Line& line) {
@@ -210,14 +232,13 @@ void disturbed_line(const StepContext& context, Line& line) {
     switch (what.what) {
     case What::half_open:
         line.what = "half-open";
-        line.detail = fmt::format("its connection with {} is gone, unknown to that{}",
+        line.detail = fmt::format("loses its connection, and {} does not notice{}",
                                   context.text(NodeId{static_cast<std::uint16_t>(what.detail)}),
                                   context.by_fault());
         return;
     case What::delayed:
         line.what = "latency";
-        line.detail =
-            fmt::format("what it sends and is sent takes {} longer{}", amount, context.by_fault());
+        line.detail = fmt::format("all its traffic takes {} longer{}", amount, context.by_fault());
         return;
     case What::clock_drift:
         line.what = "clock drifts";
@@ -242,7 +263,7 @@ void disturbed_line(const StepContext& context, Line& line) {
 template <typename Message>
 std::string request_text(const StepContext& context) {
     const auto operation = static_cast<std::size_t>(context.payload<Message>().operation);
-    return context.recording.operations[operation] +
+    return request_name(context.recording.operations[operation]) +
            (is_run(context.step.subject) ? " for " + context.subject() : "");
 }
 
@@ -251,14 +272,14 @@ std::string fault_fired_sentence(const StepContext& context) {
 }
 
 std::string crashed_sentence(const StepContext& context) {
+    if (const Subject killer = killer_of(context); killer != Subject::none)
+        return fmt::format("the work on {} crashes {}", context.text(killer), context.who());
+    const bool is_machine = context.payload<Crashed>().of == CrashOf::machine;
+    const std::string crash = is_machine ? fmt::format("the machine of {} fails", context.who())
+                                         : context.who() + " crashes";
     const Line line = context.line();
-    if (context.payload<sim::Crashed>().of == sim::CrashOf::process && line.about.empty())
-        return fmt::format("{} crashes: {}", line.who, line.detail);
-    return fmt::format(
-        "{} {}{} {}", line.who,
-        context.payload<sim::Crashed>().of == sim::CrashOf::machine ? "loses its machine"
-                                                                    : "crashes",
-        line.about.empty() ? "" : fmt::format(" while it deals with {},", line.about), line.detail);
+    if (line.about.empty()) return crash + context.by_fault();
+    return fmt::format("{} while it handles {}, {}", crash, line.about, line.detail);
 }
 
 std::string paused_sentence(const StepContext& context) {
@@ -282,9 +303,11 @@ std::string arrived_sentence(const StepContext& context) {
 }
 
 std::string lost_sentence(const StepContext& context) {
-    const Line line = context.line();
-    return fmt::format("{} gets no answer to its {}: {}", line.who,
-                       request_text<sim::Lost>(context), line.detail);
+    const auto& what = context.payload<Lost>();
+    return fmt::format(
+        "{} gets no reply from {} to its {}, because {}", context.who(), context.text(what.server),
+        request_text<Lost>(context),
+        what.reason == LossReason::deadline ? "its timeout ends" : "the connection is reset");
 }
 
 std::string refused_sentence(const StepContext& context) {
@@ -293,13 +316,24 @@ std::string refused_sentence(const StepContext& context) {
                        request_text<sim::Refused>(context));
 }
 
+bool is_by_earlier_fault(const StepContext& context) {
+    for (const Step* step = &context.step; step != nullptr && step->at == context.step.at;
+         step = context.recording.find(step->number - 1))
+        if (step->as<FaultFired>() != nullptr) return false;
+    return context.by_fault().empty();
+}
+
 std::string dropped_sentence(const StepContext& context) {
-    const auto& what = context.payload<sim::Dropped>();
-    const bool is_request = what.what == sim::Swallowed::request;
-    return fmt::format(
-        "{} {}{} is lost on its way to {}{}", is_request ? "the" : "the answer to the",
-        request_text<sim::Dropped>(context), is_request ? " of " + context.who() : "",
-        context.text(what.receiver), context.by_fault());
+    const auto& what = context.payload<Dropped>();
+    const std::string request = request_text<Dropped>(context);
+    const std::string cause = is_by_earlier_fault(context)
+                                  ? ", because an earlier fault still blocks that connection"
+                                  : context.by_fault();
+    if (what.what == Swallowed::request)
+        return fmt::format("{} sends {}, but the network loses it on the way to {}{}",
+                           context.who(), request, context.text(what.receiver), cause);
+    return fmt::format("the network loses the reply to {} on its way to {}{}", request,
+                       context.text(what.receiver), cause);
 }
 
 std::string connection_reset_sentence(const StepContext& context) {
@@ -307,7 +341,8 @@ std::string connection_reset_sentence(const StepContext& context) {
 }
 
 std::string partitioned_sentence(const StepContext& context) {
-    return fmt::format("{} is cut off: {}", context.who(), context.line().detail);
+    return fmt::format("the network starts to drop all that {} sends to {}{}", context.who(),
+                       context.text(context.payload<Partitioned>().to), context.by_fault());
 }
 
 std::string clock_stepped_sentence(const StepContext& context) {
@@ -315,12 +350,14 @@ std::string clock_stepped_sentence(const StepContext& context) {
 }
 
 std::string failed_over_sentence(const StepContext& context) {
-    return fmt::format("{} fails over {}", context.who(), context.line().detail);
+    return fmt::format("{} fails over to a replica without the last {} of writes{}", context.who(),
+                       sim::length(Duration{context.payload<FailedOver>().lag}),
+                       context.by_fault());
 }
 
 std::string slowed_sentence(const StepContext& context) {
     const Line line = context.line();
-    if (line.detail.empty()) return fmt::format("{} is {}", line.who, line.what);
+    if (line.detail.empty()) return line.who + " works at its normal speed again";
     return fmt::format("{} becomes slow: {}", line.who, line.detail);
 }
 
@@ -328,14 +365,14 @@ std::string disturbed_sentence(const StepContext& context) {
     using What = sim::Disturbed::What;
     const Line line = context.line();
     switch (context.payload<sim::Disturbed>().what) {
-    case What::half_open: return fmt::format("{} has half a connection: {}", line.who, line.detail);
-    case What::delayed: return fmt::format("{} is far away: {}", line.who, line.detail);
+    case What::half_open: return fmt::format("{} {}", line.who, line.detail);
+    case What::delayed: return fmt::format("the network of {} is slow: {}", line.who, line.detail);
     case What::clock_drift: return fmt::format("the clock of {} drifts: {}", line.who, line.detail);
-    case What::ordered: return fmt::format("{} is told {}", line.who, line.detail);
-    case What::delay_over: return fmt::format("{} is as near as before", line.who);
-    case What::drift_over: return fmt::format("the clock of {} runs true again", line.who);
+    case What::ordered: return fmt::format("{} gets the admin command {}", line.who, line.detail);
+    case What::delay_over: return fmt::format("the network of {} is fast again", line.who);
+    case What::drift_over: return fmt::format("the clock of {} stops drifting", line.who);
     case What::order_over:
-        return fmt::format("what {} was told, {}, is over", line.who, line.detail);
+        return fmt::format("the admin command {} ends on {}", line.detail, line.who);
     }
     return line.who + " is disturbed";
 }
@@ -455,7 +492,7 @@ constexpr auto steps_of_engine = std::to_array<StepInfo>({
      .line = answered_nobody_line,
      .mark = Mark::lost,
      .interest = Interest::of_messages,
-     .weight = 50},
+     .weight = 40},
     {.kind = Stalled::kind,
      .name = "Stalled",
      .line = stalled_line,

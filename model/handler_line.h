@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace redeliver::model {
 
@@ -14,6 +15,8 @@ struct HandlerLine {
     std::string options = {};  ///< `key: message`, or what the handler listens to.
     std::string request = {};  ///< The operation that a step performs, such as `DeleteMessage`.
     std::uint32_t depth = 0;   ///< The number of branches around it.
+    /// The promises that need the effect of this step.
+    std::vector<std::string> needed_by = {};
 };
 
 }  // namespace redeliver::model

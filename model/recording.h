@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -8,6 +9,7 @@
 
 #include "model/handler_line.h"
 #include "model/role.h"
+#include "sim/kind_mask.h"
 #include "sim/names.h"
 #include "sim/step.h"
 
@@ -30,20 +32,35 @@ struct Recording {
 
     /// What a system says about a step in the user's words. It is no part of the fingerprint.
     struct Remark {
-        std::string text;  ///< Follows the sentence of the step.
-        /// A failure or a cancellation, from which a violation may follow.
-        bool is_trouble = false;
-        /// It reads or changes a row that other messages use too.
-        bool is_shared = false;
-        /// What a handler has learnt here: `finds no row`. It makes even a plain reply worth
-        /// showing.
+        /// Replaces the sentence of the step, and makes even a plain reply part of an explanation.
+        std::string sentence = {};
+        std::string text = {};  ///< Follows the sentence of the step.
+        /// What a handler has learnt here: `finds no row`. Timelines then show even a plain reply.
         std::string finding = {};
-        /// The handler takes another way because of it, or it takes an effect back.
-        bool is_decisive = false;
-        /// The write of another message that it has run into.
-        sim::StepNumber blocked_by = sim::no_step;
+        /// The step of another message, or an earlier write, that has decided the result.
+        sim::StepNumber depends_on = sim::no_step;
+
+        enum class Access : std::uint8_t {
+            none,
+            uncommitted_write,
+            committed_write,
+            removal,  ///< The row is deleted or lost.
+            poll      ///< A query that names no message.
+        } access = Access::none;
+        std::string table = {};
+        /// The messages whose rows a poll has returned.
+        std::vector<sim::Subject> found = {};
     };
     std::map<sim::StepNumber, Remark> remarks = {};
+    /// What a promise has counted: all steps of some kinds, and single steps.
+    struct Counted {
+        sim::KindMask kinds = {};
+        std::set<sim::StepNumber> steps = {};
+    };
+    /// By the name of the promise.
+    std::map<std::string, Counted, std::less<>> counted = {};
+    /// The steps at which a user learns that a message is accepted.
+    std::set<sim::StepNumber> acceptances = {};
     /// Columns such as `due`, and values such as `status=new`, that the user has not written.
     std::vector<std::string> hidden_fields = {};
 

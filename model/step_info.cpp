@@ -45,7 +45,10 @@ std::string StepContext::sentence() const {
     const auto remark = recording.remarks.find(step.number);
     if (remark == recording.remarks.end()) return text;
     const std::string& finding = remark->second.finding;
-    if (const auto* const reply = step.as<sim::Arrived>(); reply != nullptr && !finding.empty())
+    if (!remark->second.sentence.empty())
+        text = remark->second.sentence;
+    else if (const auto* const reply = step.as<sim::Arrived>();
+             reply != nullptr && !finding.empty())
         text = fmt::format("{} runs {} for {}, and {}", who(), operation(reply->operation),
                            subject(), finding);
     return text + remark->second.text;

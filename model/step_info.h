@@ -115,7 +115,8 @@ struct StepInfo {
     std::string (*sentence)(const StepContext&) = nullptr;
     Mark mark = Mark::none;
     Interest interest = Interest::always;
-    /// How much it explains of a later violation, from 0 to 100.
+    /// How much it explains of a later violation, from 0 to 100. An explanation leaves out steps
+    /// under 50, unless the promise has counted them.
     std::uint32_t weight = 50;
     Meaning meaning = Meaning::none;
     /// The server in which it happens, if its actor is a client of that server.

@@ -150,10 +150,10 @@ public:
     /// Why what holds shows less than it seems to: such trials are judged by nobody.
     const std::optional<std::string>& trouble() const { return trouble_; }
 
-    std::string tell() {
+    std::string tell(scenarios::Simplify simplify) {
         const std::string& promise = found_->promise;
         auto explained = explore::explain_briefly(runner_, found_->broken, promise, explore::brief,
-                                                  scenarios::Hints::given);
+                                                  scenarios::Hints::given, nullptr, simplify);
         if (!explained) return promise + " broke, but the failure could not be reproduced";
         const scenarios::PromiseVerdict& broken = explained->broken();
         std::string text = fmt::format("{}: {} {} (step {}, {}); {}; {}\n", promise,
@@ -343,7 +343,10 @@ CheckResult Check::run_here(const Scenario& story) const try {
     if (!in_pairs.empty()) trying.faults(in_pairs, 2);
     if (const auto trouble = trying.changed_meanwhile(); trouble && !trying.found())
         return fails(name + ": " + *trouble);
-    if (trying.found()) return fails(trying.tell());
+    if (trying.found())
+        return fails(trying.tell(left_out_.empty() && pairs_.empty()
+                                     ? scenarios::Simplify::kinds_of_faults
+                                     : scenarios::Simplify::plan_only));
     if (trying.trouble()) return fails(name + ": " + *trying.trouble());
     if (const auto trouble = trying.never_tested()) return fails(name + ": " + *trouble);
     if (!trying.has_faults() && !tries_singles_ && in_pairs.empty())

@@ -39,7 +39,9 @@ struct ExplainOptions {
 /// Why a case breaks a promise, found by trying what it takes to keep it.
 struct Explanation {
     Hints hints = Hints::given;
-    std::vector<FaultNeed> faults;      ///< One for each fault of the plan, as far as tried.
+    std::vector<FaultNeed> faults;  ///< One for each fault of the plan, as far as tried.
+    /// The messages of the smallest case. Empty if the case could still be smaller.
+    std::vector<Message> needed_messages;
     std::optional<FaultNeed> schedule;  ///< Of the schedule, if the plan has one and it was tried.
     std::vector<Variation> passing;     ///< The fixes: the smallest first, and few.
     /// Changes that pass the whole story, but are no proven fix.

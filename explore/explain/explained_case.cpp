@@ -23,6 +23,8 @@ std::optional<ExplainedCase> explain_case(scenarios::TrialRunner& runner, scenar
     scenarios::ExplainOptions of_story = explaining;
     if (of_story.story == nullptr) of_story.story = &broken.scenario;
     auto explanation = explain(runner, best, shrunk->breakage, of_story);
+    if (shrunk->minimality == scenarios::Minimality::one_minimal)
+        explanation.needed_messages = best.plan.messages;
     auto result = runner.run(best.scenario, best.plan, best.seed, scenarios::Level::everything);
     return ExplainedCase{std::move(broken), *std::move(shrunk), std::move(explanation),
                          std::move(result)};
@@ -32,9 +34,10 @@ std::optional<ExplainedCase> explain_briefly(scenarios::TrialRunner& runner, sce
                                              std::string promise,
                                              const scenarios::Patience& patience,
                                              scenarios::Hints hints,
-                                             const scenarios::Scenario* story) {
+                                             const scenarios::Scenario* story,
+                                             scenarios::Simplify simplify) {
     return explain_case(runner, std::move(broken),
-                        {.promise = std::move(promise), .patience = patience},
+                        {.promise = std::move(promise), .patience = patience, .simplify = simplify},
                         {.patience = patience, .story = story, .hints = hints});
 }
 

@@ -35,10 +35,10 @@ std::optional<ExplainedCase> explain_case(scenarios::TrialRunner& runner, scenar
 inline constexpr scenarios::Patience brief = {.trials = 3'000, .events = 4'000'000, .time = {}};
 
 /// `story` is needed if a search has taken the story's own faults out of the case.
-std::optional<ExplainedCase> explain_briefly(scenarios::TrialRunner& runner, scenarios::Case broken,
-                                             std::string promise,
-                                             const scenarios::Patience& patience,
-                                             scenarios::Hints hints,
-                                             const scenarios::Scenario* story = nullptr);
+std::optional<ExplainedCase> explain_briefly(
+    scenarios::TrialRunner& runner, scenarios::Case broken, std::string promise,
+    const scenarios::Patience& patience, scenarios::Hints hints,
+    const scenarios::Scenario* story = nullptr,
+    scenarios::Simplify simplify = scenarios::Simplify::kinds_of_faults);
 
 }  // namespace redeliver::explore

@@ -1,18 +1,38 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 #include "explore/search/strategy.h"
 #include "properties/checking/verdict.h"
 
 namespace redeliver::scenarios {
 
+/// How easy a fault is to picture, the easiest first.
+enum class Plainness : std::uint8_t {
+    no_fault,
+    crash_between_steps,
+    crash_within_step,
+    crash_at_poll,
+    lost_request_or_reply,
+    pause,
+    failed_step,
+    fault_at_message,
+    fault_at_poll,
+    several_faults,
+    count
+};
+
+Plainness plainness_of(const Scenario& story, const sim::Fault& fault);
+
+/// Whether the target of a fault is a broker, a database or a service.
+bool is_server(const Scenario& story, const std::string& target);
+
 /// How well a trial shows a violation. The trial with the lowest rank becomes the example.
 ///
-/// A trial in which a user loses something comes before any other. Then the simplest fault wins: no
-/// fault, a crash between two steps of a message, any other crash, another fault, and a pair. For
-/// example, a crash before `ack` comes before a partition during a poll that has the same result.
-/// Strategies that draw whole plans rank them alike, because shrinking simplifies those.
+/// A trial in which a user loses something comes before any other. Then the plainest fault wins.
+/// For example, a crash before `ack` comes before a partition during a poll that has the same
+/// result. Strategies that draw whole plans rank them alike, because shrinking simplifies those.
 std::uint8_t example_rank(const Scenario& story, const Attempt& attempt, const TrialResult& result,
                           const properties::Verdict& verdict);
 

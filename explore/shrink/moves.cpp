@@ -214,6 +214,7 @@ std::vector<Move> moves_of(const Case& from, MoveKind kind) {
     case MoveKind::plain_schedule: add_plain_schedules(from, moves); break;
     case MoveKind::earlier_fault: add_earlier_faults(from, moves); break;
     case MoveKind::round_time: add_round_times(from, moves); break;
+    case MoveKind::plain_fault: break;
     }
     return moves;
 }

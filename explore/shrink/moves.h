@@ -19,9 +19,10 @@ enum class MoveKind : std::uint8_t {
     drop_actor,      ///< one gateway, worker, user or relay fewer, or all but one
     plain_schedule,  ///< no schedule, or one pick fewer, or one that overtakes fewer
     earlier_fault,   ///< at an earlier instant, or an earlier occurrence of its operation
-    round_time       ///< instants and durations with fewer digits
+    round_time,      ///< instants and durations with fewer digits
+    plain_fault      ///< see plain_faults.h; `moves_of` has none, because they need a trial
 };
-inline constexpr std::size_t move_kinds = 8;
+inline constexpr std::size_t move_kinds = 9;
 
 /// One way to make a case simpler. Every move leads to a case that is less in a fixed order
 /// (faults, then messages, then actors, then picks, then occurrences, digits and instants), so no

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "explore/shrink/plain_faults.h"
 #include "explore/trial/judgement.h"
 #include "explore/trial/knobs.h"
 #include "explore/trial/trial_budget.h"
@@ -120,6 +121,7 @@ public:
         try_all_moves();
         if (!budget_.has_ended() && !has_few(shrunk_.best.plan) && begin_with_few())
             try_all_moves();
+        if (options_.simplify == Simplify::kinds_of_faults && replace_faults()) try_all_moves();
         shrunk_.trials = budget_.taken() + 1;
         shrunk_.best = recorded(shrunk_.best);
         return std::move(shrunk_);
@@ -130,6 +132,19 @@ private:
         while (!budget_.has_ended() && pass() > 0) {}
         shrunk_.minimality =
             budget_.has_ended() ? Minimality::budget_ended : Minimality::one_minimal;
+    }
+
+    /// Whether any fault has given way to a plainer one.
+    bool replace_faults() {
+        bool has_replaced = false;
+        for (std::size_t fault = 0; fault < shrunk_.best.plan.faults.size(); ++fault)
+            for (sim::Fault& plainer : plainer_faults(runner_, shrunk_.best, fault, budget_)) {
+                const auto replace = [&](Case& from) { from.plan.faults[fault] = plainer; };
+                if (!attempt(MoveKind::plain_fault, replace)) continue;
+                has_replaced = true;
+                break;
+            }
+        return has_replaced;
     }
 
     /// Whether some choice of the whole case is as broken, which is then the best.

@@ -14,6 +14,9 @@
 
 namespace redeliver::scenarios {
 
+/// Whether a fault may give way to a plainer one. It may not if the user has chosen the kinds.
+enum class Simplify : std::uint8_t { plan_only, kinds_of_faults };
+
 struct ShrinkOptions {
     /// Which promise; none is the one of `first_broken`.
     std::optional<std::string> promise = {};
@@ -21,6 +24,7 @@ struct ShrinkOptions {
     Patience patience = {};
     /// Called with every case that is better than all before it, ready to be kept.
     std::function<void(const Case& best)> improved = {};
+    Simplify simplify = Simplify::plan_only;
 };
 
 enum class Minimality : std::uint8_t {
@@ -47,7 +51,8 @@ struct Shrunk {
 /// then moves faults earlier and rounds times, until no single move helps or the budget ends.
 /// Where more than two faults or two messages are left then, every choice of at most two faults and
 /// two messages of the whole case is tried, if there are at most 4,000, and the moves go on from
-/// the first that is as broken: removals that help only together are found so.
+/// the first that is as broken: removals that help only together are found so. In the end, each
+/// fault is replaced by the plainest one that is as broken, if the options ask for that.
 ///
 /// A move helps when the trial breaks the same promise in the same way, about the same kind of
 /// message, and no other promise breaks that was to hold and did. Works on the plan and the numbers

@@ -41,6 +41,9 @@ public:
     /// The sender has been handed the message. It may be handed it again.
     virtual void on_sent(sim::Subject /*message*/) {}
     virtual void on_broker(model::Meaning /*meaning*/, const Occurrence& /*when*/) {}
+    /// The user has been told that the message is accepted. A broker's confirmation only tells the
+    /// sender.
+    virtual void on_accepted(const Occurrence& when) { on_broker(model::Meaning::accepted, when); }
     /// `change` is negative when an effect is undone, as when a row is deleted.
     virtual void on_effect(const Occurrence& /*when*/, int /*change*/) {}
 

@@ -67,6 +67,16 @@ void Completion::on_broker(Meaning meaning, const Occurrence& when) {
     state.is_dead = true;
 }
 
+void Completion::on_accepted(const Occurrence& when) {
+    states_[when.message].is_accepted = true;
+    DeliveryPromise::on_accepted(when);
+}
+
+std::string_view Completion::State::reason_to_owe() const {
+    if (is_accepted) return "was accepted";
+    return is_published ? "was published" : "was reported as sent";
+}
+
 void Completion::on_effect(const Occurrence& when, int change) {
     State& state = states_[when.message];
     if (change > 0 && !state.is_done()) on_done(when);
@@ -102,9 +112,14 @@ void NoneLost::at_end(sim::Instant) {
         if (!state.is_owed()) return;
         matters();
         if (!state.is_done())
-            owe(message, fmt::format("was {} and has no {}",
-                                     state.is_acknowledged ? "accepted" : "published", event()));
+            owe(message, fmt::format("{} and has no {}", state.reason_to_owe(), event()));
     });
+    if (covered_ == nullptr) return;
+    for (const sim::Subject message : covered_->planned) {
+        matters();
+        if (const State state = states().get(message); !state.is_owed() && !state.is_done())
+            owe(message, "was never published and has no " + event());
+    }
 }
 
 void SettledAfterEffect::on_broker(Meaning meaning, const Occurrence& when) {

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -44,17 +45,22 @@ public:
     explicit Completion(std::string event) : event_(std::move(event)) {}
 
     void on_broker(model::Meaning meaning, const Occurrence& when) override;
+    void on_accepted(const Occurrence& when) override;
     void on_effect(const Occurrence& when, int change) override;
 
     struct State {
         sim::Instant effect_at{};  ///< Of the first effect that was not undone.
         bool is_published = false;
+        /// To its sender or its user.
         bool is_acknowledged = false;
+        bool is_accepted = false;  ///< The user was told so.
         bool is_dead = false;
         std::int32_t effects = 0;
 
         bool is_owed() const { return is_published || is_acknowledged; }
         bool is_done() const { return is_dead || effects > 0; }
+        /// Why the message is owed its effect: `was accepted`.
+        std::string_view reason_to_owe() const;
     };
     const MessageTable<State>& states() const { return states_; }
 
@@ -78,11 +84,14 @@ public:
         : Completion(std::move(event)), allowed_(allowed) {}
     void on_effect(const Occurrence& when, int change) override;
     Effects allowed() const { return allowed_; }
+    /// From now on these messages need their effect even if nobody has published them.
+    void cover(const Inputs& inputs) { covered_ = &inputs; }
 
 private:
     void at_end(sim::Instant now) override;
 
     Effects allowed_;
+    const Inputs* covered_ = nullptr;
 };
 
 /// Every message that was accepted has its first effect between two times after it was sent, or is

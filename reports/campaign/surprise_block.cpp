@@ -7,7 +7,6 @@
 #include "properties/checking/property.h"
 #include "reports/steps/describe.h"
 #include "reports/steps/faults.h"
-#include "reports/steps/why.h"
 #include "reports/text/columns.h"
 #include "reports/text/paragraph.h"
 #include "reports/text/text_width.h"
@@ -126,35 +125,6 @@ std::string breach_lines(const std::string& breach, std::string_view promise, co
     return paragraph(margin, margin, story_indent, what, look) + margin + which + "\n";
 }
 
-/// The causal chain, one step a line.
-std::string why_lines(const SurpriseReport& surprise, const Trial* trial, const Look& look) {
-    if (trial == nullptr || trial->result.recording == nullptr) return {};
-    const properties::Verdict* const verdict = find_verdict(*trial, surprise.name);
-    if (verdict == nullptr) return {};
-    const scenarios::Recording& recording = *trial->result.recording;
-    Columns lines{{{.gap = story_indent},
-                   {.align = Align::right, .gap = 1},
-                   {},
-                   {},
-                   {.gap = 1},
-                   {},
-                   {.wraps = true}}};
-    bool is_first = true;
-    for (const sim::StepNumber number : why(recording, *verdict)) {
-        const Line line =
-            describe(recording, *find_step(recording, number), ellipsis(look.charset));
-        lines.add({{is_first ? "why" : ""},
-                   {moment(find_step(recording, number)->at)},
-                   {line.who.empty() ? "-" : line.who},
-                   {std::string(glyph(line.mark, look.charset)), tone_of(line.mark)},
-                   {line.what},
-                   {line.about},
-                   {with_arrows(line.detail, look.charset)}});
-        is_first = false;
-    }
-    return lines.render(look);
-}
-
 /// The trial that a block describes, with an explanation that numbers the faults as its plan does.
 struct DescribedTrial {
     Trial trial;
@@ -172,11 +142,12 @@ std::optional<DescribedTrial> trial_to_describe(const Trial* whole, const Explai
 }
 
 /// The causal chain in sentences. The last one would say what the block begins with.
-std::string why_sentences(const DescribedTrial& described, std::string_view promise,
-                          const Look& look) {
-    std::vector<Sentence> chain =
-        sentences(described.trial, {promise, verdict_of(described.trial.result, promise)},
-                  described.explanation);
+std::string why_sentences(const Trial* trial, const scenarios::Explanation& explanation,
+                          std::string_view promise, const Look& look) {
+    if (trial == nullptr || trial->result.recording == nullptr) return {};
+    const properties::Verdict* const verdict = find_verdict(*trial, promise);
+    if (verdict == nullptr) return {};
+    std::vector<Sentence> chain = sentences(*trial, {promise, *verdict}, explanation);
     if (chain.size() > 1) chain.pop_back();
     return sentence_lines(chain, std::string(story_indent, ' ') + "why ", story_indent + 13, look);
 }
@@ -274,7 +245,8 @@ std::string surprise_block(std::span<const SurpriseReport> surprises, const Stor
     if (trial != nullptr)
         text += paragraph(margin, margin, story_indent,
                           "whole trial: " + outcomes_text(trial->result.outcomes), look);
-    text += described ? why_sentences(*described, first.name, look) : why_lines(first, trial, look);
+    text += described ? why_sentences(&described->trial, described->explanation, first.name, look)
+                      : why_sentences(trial, {}, first.name, look);
     text += replay_lines(first, replays, explained, described, look);
     for (const SurpriseReport& also : surprises.subspan(1))
         text += paragraph(margin + "also", margin + "also", story_indent + label_column,

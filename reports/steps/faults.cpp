@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "model/request_name.h"
 #include "reports/text/words.h"
 #include "scenarios/story/system_kind.h"
 
@@ -12,7 +13,7 @@ namespace {
 using namespace sim;
 
 std::string operation_text(const AtStep& step) {
-    std::string text = step.operation;
+    std::string text = model::request_name(step.operation);
     if (step.occurrence != 1) text = fmt::format("the {} {}", ordinal(step.occurrence), text);
     text += (step.operation == "work" ? " on " : " for ") + step.subject;
     if (!step.node.empty()) text += " by " + step.node;
@@ -30,7 +31,7 @@ std::string when_text(const AtStep& step) {
     case Point::before_send: return fmt::format("before {} is sent", operation);
     case Point::before_apply: return fmt::format("before {} is applied", operation);
     case Point::after_apply: return fmt::format("after {} was applied", operation);
-    case Point::after_reply: return fmt::format("after {} was answered", operation);
+    case Point::after_reply: return fmt::format("after the reply to {} has arrived", operation);
     case Point::start: return fmt::format("at the start of {}", operation);
     case Point::middle: return fmt::format("in the middle of {}", operation);
     case Point::end: return fmt::format("at the end of {}", operation);
@@ -86,11 +87,11 @@ struct WhatText {
                            length(failover.lag));
     }
     std::string operator()(const HalfOpen&) const {
-        return fmt::format("let {} lose its connections, unknown to the other ends", whom);
+        return fmt::format("drop the connections of {}, without telling the other ends", whom);
     }
     std::string operator()(const Latency& latency) const {
-        return fmt::format("let what {} sends and is sent take {} longer for {}", whom,
-                           length(latency.by), length(latency.lasts));
+        return fmt::format("delay all traffic of {} by {} for {}", whom, length(latency.by),
+                           length(latency.lasts));
     }
     std::string operator()(const ClockDrift& drift) const {
         return fmt::format("let the clock of {} gain {} a second for {}", whom, length(drift.gains),
@@ -104,7 +105,7 @@ struct WhatText {
                                                                        : "");
     }
     std::string operator()(const Order& order) const {
-        const std::string told = fmt::format("tell {} \"{}\"", whom, order.words);
+        const std::string told = fmt::format("give {} the admin command \"{}\"", whom, order.words);
         if (order.lasts == Duration{}) return told;
         return fmt::format("{} for {}", told, length(order.lasts));
     }
@@ -112,11 +113,13 @@ struct WhatText {
 
 }  // namespace
 
+std::string fault_time_text(const Fault& fault) {
+    return std::visit([](const auto& each) { return when_text(each); }, fault.when);
+}
+
 std::string fault_text(const Fault& fault) {
-    const std::string when =
-        std::visit([](const auto& each) { return when_text(each); }, fault.when);
     const std::string whom = fault.target.empty() ? "that process" : fault.target;
-    return when + ": " + std::visit(WhatText{fault, whom}, fault.what);
+    return fault_time_text(fault) + ": " + std::visit(WhatText{fault, whom}, fault.what);
 }
 
 }  // namespace redeliver::reports

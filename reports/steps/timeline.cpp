@@ -8,7 +8,7 @@
 
 #include "reports/steps/describe.h"
 #include "reports/steps/polls.h"
-#include "reports/steps/why.h"
+#include "reports/steps/step_causes.h"
 #include "reports/text/columns.h"
 #include "reports/text/words.h"
 
@@ -42,11 +42,12 @@ public:
           broken_(breaches(recording, verdicts)),
           detail_(detail),
           look_(look) {
+        if (detail == Detail::biography) return;
         for (const auto& [name, verdict] : verdicts)
-            for (const sim::StepNumber step : why(recording, verdict))
-                if (detail != Detail::biography ||
-                    info_of(recording, *find_step(recording, step)).decision == nullptr)
-                    telling_.insert(step);
+            if (verdict.holds == properties::Holds::violated)
+                for (const sim::Step* const step :
+                     suspect_decisions(recording, ancestry(recording, verdict)))
+                    decisions_.insert(step->number);
     }
 
     std::string render() {
@@ -63,7 +64,7 @@ public:
 private:
     bool shows(const sim::Step& step) const {
         return detail_ == Detail::every_step || is_shown(recording_, step) ||
-               telling_.contains(step.number) || broken_.contains(step.number);
+               decisions_.contains(step.number) || broken_.contains(step.number);
     }
 
     void add_heading() {
@@ -119,7 +120,7 @@ private:
     std::map<sim::StepNumber, std::string> broken_;
     Detail detail_;
     Look look_;
-    std::set<sim::StepNumber> telling_;
+    std::set<sim::StepNumber> decisions_;
     IdlePolls polls_;
     sim::Instant shown_at_{};
     Columns columns_{{{.align = Align::right, .gap = 0},

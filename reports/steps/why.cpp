@@ -1,403 +1,375 @@
 #include "reports/steps/why.h"
 
 #include <algorithm>
+#include <chrono>
 #include <iterator>
-#include <map>
 #include <ranges>
-#include <set>
-#include <string_view>
 #include <tuple>
 
 #include "model/actor_steps.h"
 #include "model/subjects.h"
 #include "reports/steps/describe.h"
+#include "reports/steps/involved_messages.h"
+#include "reports/steps/step_causes.h"
+#include "reports/steps/step_sentences.h"
 #include "sim/happenings.h"
 
 namespace redeliver::reports {
 
 namespace {
 
+using model::Meaning;
 using scenarios::Recording;
 using sim::Step;
 using sim::StepNumber;
+using Access = Recording::Remark::Access;
 
-std::optional<model::Decision> decision_at(const Recording& recording, const Step& step) {
-    const auto decision = info_of(recording, step).decision;
-    if (decision == nullptr) return {};
-    return decision({recording, step});
-}
+// Limits for StepInfo::weight.
+constexpr std::uint32_t lightest_of_message = 50;
+constexpr std::uint32_t lightest_of_no_message = 78;
+constexpr std::uint32_t weight_of_read = 85;
 
-/// What last befell the server that a request could not reach, or the way to it. No edge leads
-/// there.
-StepNumber obstacle_to(const Recording& recording, const Step& step) {
-    const auto* const refused = step.as<sim::Refused>();
-    if (refused == nullptr) return sim::no_step;
-    for (StepNumber number = step.number - 1; number != sim::no_step; --number) {
-        const Step& before = *find_step(recording, number);
-        const auto* const partition = before.as<sim::Partitioned>();
-        if (partition != nullptr && before.actor == step.actor && partition->to == refused->server)
-            return number;
-        const bool befell_server = before.as<sim::Crashed>() != nullptr ||
-                                   before.as<sim::FailedOver>() != nullptr ||
-                                   before.as<sim::Disturbed>() != nullptr;
-        if (befell_server && before.actor == refused->server) return number;
-    }
-    return sim::no_step;
-}
+constexpr sim::Duration time_to_notice = std::chrono::milliseconds{10};
+constexpr sim::Duration long_work = std::chrono::seconds{1};
 
-/// Every step that the breach goes back to.
-std::set<StepNumber> ancestry(const Recording& recording, const properties::Verdict& verdict) {
-    std::set<StepNumber> met;
-    std::vector<StepNumber> next = {verdict.step};
-    const Step* const breach = find_step(recording, verdict.step);
-    if (breach == nullptr) return met;
-    const sim::Subject message = recording.message_of(
-        verdict.subject == sim::Subject::none ? breach->subject : verdict.subject);
-    while (!next.empty()) {
-        const Step* const step = find_step(recording, next.back());
-        next.pop_back();
-        if (step == nullptr || !met.insert(step->number).second) continue;
-        next.push_back(step->cause);
-        next.push_back(obstacle_to(recording, *step));
-        if (model::is_run(step->subject) && recording.message_of(step->subject) == message)
-            next.push_back(step->previous);
-    }
-    return met;
-}
-
-/// What a fault did at first that a reader wants to see: the crash, the loss of a message after it
-/// was sent.
-const Step* effect_of(const Recording& recording, const Step& fired) {
-    std::set<StepNumber> caused = {fired.number};
-    for (std::size_t next = fired.number; next < recording.steps.size(); ++next) {
-        const Step& step = recording.steps[next];
-        if (!caused.contains(step.cause)) continue;
-        if (is_shown(recording, step)) return &step;
-        caused.insert(step.number);
-    }
-    return nullptr;
-}
-
-/// Collects the steps to tell, the indispensable ones first.
-class Telling {
+class ChainBuilder {
 public:
-    Telling(const Recording& recording, const properties::Verdict& verdict)
-        : recording_(recording), verdict_(verdict), ancestry_(ancestry(recording, verdict)) {}
-
-    std::vector<StepNumber> steps() {
-        if (ancestry_.empty()) return {};
-        tell_breach();
-        tell_faults();
-        tell_decisions();
-        tell_most_telling();
-        return {told_.begin(), told_.end()};
-    }
-
-private:
-    // What never happened has no step: the end of the trial is where it is missed.
-    void tell_breach() {
-        const Step& last = recording_.steps.back();
-        const bool is_owed = verdict_.breach == properties::Breach::owed;
-        if (is_owed && last.as<sim::Concluded>() != nullptr) told_.insert(last.number);
-        if (!is_owed || is_shown(recording_, *find_step(recording_, verdict_.step)))
-            told_.insert(verdict_.step);
-    }
-
-    // The latest two: an earlier fault explains the breach only through them.
-    void tell_faults() {
-        std::size_t left = 2;
-        for (auto number = ancestry_.rbegin(); number != ancestry_.rend() && left > 0; ++number) {
-            const Step& step = *find_step(recording_, *number);
-            const Step* effect = nullptr;
-            if (step.as<sim::FaultFired>() != nullptr) effect = effect_of(recording_, step);
-            if (step.as<sim::Crashed>() != nullptr) effect = &step;
-            if (effect == nullptr || !told_.insert(effect->number).second) continue;
-            --left;
-        }
-    }
-
-    /// The latest decision of each policy that the breach goes back to, the latest first.
-    std::vector<const Step*> decisions() const {
-        std::vector<const Step*> latest;
-        std::set<std::string> settings;
-        for (auto number = ancestry_.rbegin(); number != ancestry_.rend(); ++number) {
-            const Step* const step = find_step(recording_, *number);
-            const auto decision = decision_at(recording_, *step);
-            if (decision && settings.insert(decision->setting).second) latest.push_back(step);
-        }
-        return latest;
-    }
-
-    // Two that depart from the reference design; where none does, one that any design has to take,
-    // about a run rather than about a poll.
-    void tell_decisions() {
-        const std::vector<const Step*> taken = decisions();
-        std::vector<const Step*> suspects;
-        std::ranges::copy_if(taken, std::back_inserter(suspects), [this](const Step* step) {
-            return !decision_at(recording_, *step)->is_default;
-        });
-        for (const Step* const suspect : suspects | std::views::take(2))
-            told_.insert(suspect->number);
-        if (!suspects.empty() || taken.empty()) return;
-        const auto about_run =
-            std::ranges::find_if_not(taken, [](const Step* s) { return is_poll(*s); });
-        told_.insert((about_run == taken.end() ? taken.front() : *about_run)->number);
-    }
-
-    void tell_most_telling() {
-        std::vector<StepNumber> candidates;
-        for (const StepNumber number : ancestry_) {
-            const Step& step = *find_step(recording_, number);
-            const bool is_candidate = weight_of(recording_, step) > 0 && is_shown(recording_, step);
-            if (is_candidate && !told_.contains(number)) candidates.push_back(number);
-        }
-        std::ranges::sort(candidates, [this](StepNumber one, StepNumber other) {
-            const auto weight = weight_of(recording_, *find_step(recording_, one));
-            const auto other_weight = weight_of(recording_, *find_step(recording_, other));
-            return weight != other_weight ? weight > other_weight : one > other;
-        });
-        for (const StepNumber number : candidates) {
-            if (told_.size() >= most_reasons) return;
-            told_.insert(number);
-        }
-    }
-
-    const Recording& recording_;
-    const properties::Verdict& verdict_;
-    std::set<StepNumber> ancestry_;
-    std::set<StepNumber> told_;
-};
-
-/// Messages that the evidence names: `was answered after run-5, which came later`.
-std::set<sim::Subject> messages_named_in(const Recording& recording, std::string_view evidence) {
-    std::set<sim::Subject> named;
-    for (std::size_t at = 0; at < evidence.size();) {
-        const std::size_t end = std::min(evidence.find_first_of(" ,;:.'()", at), evidence.size());
-        if (const auto message =
-                sim::parse_subject(recording.series, evidence.substr(at, end - at)))
-            named.insert(*message);
-        at = end + 1;
-    }
-    return named;
-}
-
-/// Collects the steps to tell when it is known what it takes to break the promise.
-class Account {
-public:
-    Account(const Recording& recording, const properties::Verdict& verdict, const Clues& clues)
+    ChainBuilder(const Recording& recording, const scenarios::PromiseVerdict& broken,
+                 const Clues& clues)
         : recording_(recording),
-          verdict_(verdict),
+          promise_(broken.name),
+          verdict_(broken.verdict),
           clues_(clues),
-          ancestry_(ancestry(recording, verdict)),
-          others_(messages_named_in(recording, verdict.evidence)) {}
+          is_owed_(verdict_.breach == properties::Breach::owed),
+          horizon_(is_owed_ ? recording.steps.back().number : verdict_.step),
+          ancestry_(ancestry(recording, verdict_)),
+          messages_(involved_messages(recording, verdict_, horizon_, clues.messages)) {
+        if (const auto found = recording.counted.find(broken.name);
+            found != recording.counted.end())
+            counted_ = found->second;
+        for (const Step& step : recording.steps)
+            if (is_involved(step) && executed_at(recording, step).number <= horizon_)
+                steps_of_messages_.push_back(&step);
+    }
 
-    std::vector<StepNumber> steps() {
-        if (ancestry_.empty()) return {};
-        const Step& breach = *find_step(recording_, verdict_.step);
-        if (verdict_.breach != properties::Breach::owed || is_shown(recording_, breach))
-            tell(verdict_.step);
-        for (const std::uint32_t fault : clues_.faults) tell(first_effect(recording_, fault));
-        tell_shared_rows();
-        tell_first_trouble();
-        tell_other_runs();
-        tell_decision();
-        tell_ack_before_crash();
-        tell_own_crash();
-        for (const StepNumber number : by_weight()) tell(number);
-        return {told_.begin(), told_.end()};
+    std::vector<ChainLink> build() {
+        add_steps_of_messages();
+        if (is_owed_)
+            add_last_attempt();
+        else
+            keep_apart(verdict_.step);
+        add_faults();
+        add_decisions();
+        add_steps_of_no_message();
+        add_other_losses();
+        add_dependencies();
+        drop_echoes();
+        add_windows();
+        std::vector<ChainLink> chain = fold_repeats(recording_, chosen_, kept_apart_);
+        shorten(chain);
+        return chain;
     }
 
 private:
-    void tell(StepNumber number) {
-        if (number != sim::no_step && told_.size() + 1 < most_reasons) told_.insert(number);
+    const Recording::Remark& remark_on(const Step& step) const {
+        static const Recording::Remark none;
+        const auto found = recording_.remarks.find(step.number);
+        return found == recording_.remarks.end() ? none : found->second;
     }
 
-    template <class Wanted>
-    StepNumber last_of(sim::Subject message, Wanted is_wanted) const {
-        for (StepNumber number = verdict_.step; number != sim::no_step; --number) {
-            const Step& step = *find_step(recording_, number);
-            if (step.subject == message && is_wanted(info_of(recording_, step))) return number;
-        }
-        return sim::no_step;
-    }
-
-    /// What the messages of a race last read from their shared row, and wrote to it.
-    void tell_shared_rows() {
-        constexpr int read_and_write = 2;
-        std::map<sim::Subject, int> told;
-        for (const auto& [number, remark] : recording_.remarks | std::views::reverse) {
-            const Step* const step = find_step(recording_, number);
-            if (remark.is_shared && number <= verdict_.step && !is_about_another_message(*step) &&
-                ++told[step->subject] <= read_and_write)
-                tell(number);
-        }
-    }
-
-    /// The last two different steps that found something in their way, found nothing, or took an
-    /// effect back.
-    void tell_decisive_steps() {
-        constexpr std::size_t most = 2;
-        std::set<std::string> told;
-        for (const auto& [number, remark] : recording_.remarks | std::views::reverse) {
-            const Step* const step = find_step(recording_, number);
-            if (!remark.is_decisive || number > verdict_.step || is_about_another_message(*step))
-                continue;
-            if (told.size() == most) return;
-            if (!told.insert(describe(recording_, *step).what + remark.finding).second) continue;
-            tell(number);
-            tell(remark.blocked_by);
-        }
-    }
-
-    // Which came first, and which had its effect first.
-    void tell_other_runs() {
-        const auto is_effect = [](const model::StepInfo& info) {
-            return info.mark == Mark::stored || info.kind == model::Noted::kind ||
-                   info.kind == model::Stored::kind;
+    bool is_about(const std::set<sim::Subject>& messages, const Step& step) const {
+        const auto is_among = [&](sim::Subject subject) {
+            return messages.contains(recording_.message_of(subject));
         };
-        const auto is_accepted = [](const model::StepInfo& info) {
-            return info.meaning == model::Meaning::accepted;
+        return is_among(step.subject) || std::ranges::any_of(remark_on(step).found, is_among);
+    }
+    bool is_involved(const Step& step) const { return is_about(messages_.all, step); }
+    bool is_main(const Step& step) const { return is_about(messages_.main, step); }
+
+    void require(StepNumber number) {
+        if (recording_.find(number) == nullptr) return;
+        chosen_.insert(number);
+        required_.insert(number);
+    }
+    void keep_apart(StepNumber number) {
+        require(number);
+        kept_apart_.insert(number);
+    }
+
+    bool is_counted(const Step& step) const {
+        if (recording_.acceptances.contains(step.number)) return is_owed_;
+        return counted_.steps.contains(step.number) || sim::contains(counted_.kinds, step.kind);
+    }
+
+    /// Whether a broker has lost the message, or never got it.
+    bool is_lost_by_broker(sim::Subject message) const {
+        bool is_published = false;
+        for (const Step* const step : steps_of_messages_) {
+            if (step->subject != message) continue;
+            const model::StepInfo& info = info_of(recording_, *step);
+            if (info.meaning == Meaning::dropped) return true;
+            is_published |= info.meaning == Meaning::published;
+        }
+        return !is_published;
+    }
+
+    /// Whether a step that no promise has counted is worth a line.
+    bool is_notable(const Step& step) const {
+        const Recording::Remark& remark = remark_on(step);
+        const model::StepInfo& info = info_of(recording_, step);
+        if (remark.access == Access::uncommitted_write || info.decision != nullptr) return false;
+        if (!remark.sentence.empty() || !remark.finding.empty() || !remark.text.empty())
+            return true;
+        if (recording_.acceptances.contains(step.number)) return remark.access != Access::none;
+        if (const auto* const arrival = step.as<model::MessageArrived>())
+            return arrival->content == static_cast<std::uint32_t>(model::Content::poison);
+        if (const auto* const work = step.as<model::WorkFinished>())
+            return work->result == model::WorkResult::failed && !is_cause_of_crash(step);
+        if (step.as<model::WorkStarted>() != nullptr) return false;
+        // A confirmation repeats the publish, unless the broker does not keep its word.
+        if (info.meaning == Meaning::accepted && info.node == nullptr)
+            return info.weight >= lightest_of_message && is_lost_by_broker(step.subject);
+        return info.weight >= lightest_of_message && is_shown(recording_, step);
+    }
+
+    bool is_cause_of_crash(const Step& step) const {
+        const Step* const next = recording_.find(step.number + 1);
+        return next != nullptr && next->as<sim::Crashed>() != nullptr && next->cause == step.number;
+    }
+
+    /// Whether the step only shows that a server has seen the connection of a crashed process
+    /// close.
+    bool follows_crash(const Step& step) const {
+        for (const Step* earlier = &step;
+             earlier != nullptr && step.at - earlier->at < time_to_notice;
+             earlier = recording_.find(earlier->number - 1))
+            if (earlier->as<sim::Crashed>() != nullptr && earlier->actor == step.actor) return true;
+        return false;
+    }
+
+    void add_steps_of_messages() {
+        for (const Step* const step : steps_of_messages_)
+            if (is_counted(*step) && is_main(*step))
+                require(step->number);
+            else if (counted_.steps.contains(step->number) || is_notable(*step))
+                chosen_.insert(step->number);
+    }
+
+    /// A missing effect has no step. In its place stand the last delivery and all that follows it,
+    /// and the polls that should have found the message.
+    void add_last_attempt() {
+        for (const Step* const step : steps_of_messages_ | std::views::reverse) {
+            if (!is_main(*step) || !chosen_.contains(step->number)) continue;
+            require(step->number);
+            if (info_of(recording_, *step).meaning == Meaning::delivered ||
+                !remark_on(*step).found.empty())
+                break;
+        }
+        const auto is_needed = [&](const model::HandlerLine& line) {
+            return std::ranges::count(line.needed_by, promise_) > 0;
         };
-        for (const sim::Subject other : others_) tell(last_of(other, is_effect));
-        for (const sim::Subject other : others_) tell(last_of(other, is_accepted));
-        if (!others_.empty()) tell(last_of(verdict_.subject, is_accepted));
+        if (recording_.handler_lines.empty() ||
+            std::ranges::any_of(recording_.handler_lines, is_needed))
+            for (const StepNumber poll : polls_that_miss(recording_, verdict_.subject))
+                require(poll);
     }
 
-    /// The first failure, the decisive steps, and the first redelivery. Later steps weigh more, and
-    /// would crowd them out.
-    void tell_first_trouble() {
-        StepNumber failure = sim::no_step;
-        StepNumber redelivery = sim::no_step;
-        std::set<std::string_view> groups;
-        for (const StepNumber number : ancestry_) {
-            const Step& step = *find_step(recording_, number);
-            if (!model::is_run(step.subject) || is_about_another_message(step)) continue;
-            const auto remark = recording_.remarks.find(number);
-            const auto* const work = step.as<model::WorkFinished>();
-            const bool is_trouble =
-                (remark != recording_.remarks.end() && remark->second.is_trouble) ||
-                (work != nullptr && work->result == model::WorkResult::failed);
-            if (is_trouble && failure == sim::no_step) failure = number;
-            if (info_of(recording_, step).meaning != model::Meaning::delivered ||
-                others_.contains(step.subject))
-                continue;
-            const std::string_view consumer = recording_.text(step.actor);
-            if (!groups.insert(consumer.substr(0, consumer.rfind('-'))).second &&
-                redelivery == sim::no_step)
-                redelivery = number;
-        }
-        tell(failure);
-        tell_decisive_steps();
-        tell(redelivery);
-    }
-
-    void tell_decision() {
-        if (clues_.setting.empty()) return;
-        for (const StepNumber number : ancestry_ | std::views::reverse) {
-            const auto decision = decision_at(recording_, *find_step(recording_, number));
-            if (decision && decision->setting == clues_.setting) return tell(number);
+    void add_faults() {
+        for (const std::uint32_t fault : clues_.faults.value_or(std::vector<std::uint32_t>()))
+            keep_apart(first_effect(recording_, fault));
+        for (const auto& [number, held] : held_at_crashes(recording_))
+            if (number <= horizon_ && std::ranges::any_of(held, [&](sim::Subject message) {
+                    return messages_.all.contains(message);
+                }))
+                require(number);
+        const StepNumber start =
+            steps_of_messages_.empty() ? sim::no_step : steps_of_messages_.front()->number;
+        for (const Step& step : recording_.steps | std::views::take(horizon_)) {
+            if (step.as<sim::FaultFired>() != nullptr) {
+                const StepNumber effect = first_effect(recording_, step);
+                // No edge leads to an admin command, although its effect lasts.
+                const auto* const disturbed = recording_.find(effect)->as<sim::Disturbed>();
+                const bool is_command =
+                    disturbed != nullptr && disturbed->what == sim::Disturbed::What::ordered;
+                const bool may_be_needed =
+                    !clues_.faults &&
+                    (is_command || ancestry_.contains(effect) || ancestry_.contains(step.number));
+                if (is_involved(step) || (may_be_needed && step.number > start))
+                    require(effect);
+                else if (may_be_needed)
+                    chosen_.insert(effect);
+            } else if (step.as<sim::Crashed>() != nullptr) {
+                const Step* const cause = recording_.find(step.cause);
+                if (cause != nullptr && is_involved(*cause)) require(step.number);
+            }
         }
     }
 
-    /// The last crash at a message that lacks an effect, and the acknowledgement without which the
-    /// broker would have made up for it.
-    void tell_ack_before_crash() {
-        if (recording_.handler_lines.empty() || verdict_.breach != properties::Breach::owed) return;
-        std::map<sim::NodeId, StepNumber> acks;
-        const Step* crash = nullptr;
-        for (const Step& step : recording_.steps) {
-            if (step.subject == verdict_.subject &&
-                info_of(recording_, step).meaning == model::Meaning::settled)
-                acks[step.actor] = step.number;
-            const Step* const cause = find_step(recording_, step.cause);
-            if (step.as<sim::Crashed>() != nullptr && cause != nullptr &&
-                cause->subject == verdict_.subject)
-                crash = &step;
-        }
-        if (crash == nullptr) return;
-        tell(crash->number);
-        tell(acks[crash->actor]);
-    }
-
-    // Some messages kill whoever works on them; the latest death explains the earlier ones.
-    void tell_own_crash() {
-        for (const StepNumber number : ancestry_ | std::views::reverse) {
-            const Step& step = *find_step(recording_, number);
-            const Step* const cause = find_step(recording_, step.cause);
-            const bool is_own = cause == nullptr || cause->as<sim::FaultFired>() == nullptr;
-            if (step.as<sim::Crashed>() != nullptr && is_own) return tell(number);
-        }
-    }
-
-    bool is_about_another_message(const Step& step) const {
-        const Step& breach = *find_step(recording_, verdict_.step);
-        const sim::Subject own =
-            verdict_.subject == sim::Subject::none ? breach.subject : verdict_.subject;
-        return model::is_run(step.subject) &&
-               recording_.message_of(step.subject) != recording_.message_of(own) &&
-               !others_.contains(step.subject);
-    }
-
-    /// What says most first: about the message itself, then by kind, then the latest.
-    std::vector<StepNumber> by_weight() const {
-        std::vector<StepNumber> candidates;
-        std::ranges::copy_if(ancestry_, std::back_inserter(candidates), [this](StepNumber number) {
-            const Step& step = *find_step(recording_, number);
-            const bool says_nothing =
-                decision_at(recording_, step) || step.as<sim::Concluded>() != nullptr ||
-                (info_of(recording_, step).mark == Mark::forgot && is_poll(step));
-            return weight_of(recording_, step) > 0 && is_shown(recording_, step) && !says_nothing;
-        });
-        const auto rank = [this](StepNumber number) {
-            const Step& step = *find_step(recording_, number);
-            return std::tuple(!is_about_another_message(step), weight_of(recording_, step), number);
+    void add_decisions() {
+        const auto decision_at = [&](const Step& step) {
+            return info_of(recording_, step).decision({recording_, step});
         };
-        std::ranges::sort(candidates, std::ranges::greater{}, rank);
-        return candidates;
+        for (const Step* const step : decisions_behind(recording_, ancestry_))
+            if (decision_at(*step).setting == clues_.setting) keep_apart(step->number);
+        if (clues_.faults) return;
+        for (const Step* const step : suspect_decisions(recording_, ancestry_))
+            if (!decision_at(*step).is_default) chosen_.insert(step->number);
+    }
+
+    /// Rebalances, elections and the like, while the messages were under way.
+    void add_steps_of_no_message() {
+        if (chosen_.empty() || steps_of_messages_.empty()) return;
+        std::set<sim::NodeId> actors;
+        for (const Step* const step : steps_of_messages_) actors.insert(step->actor);
+        const StepNumber last = *chosen_.rbegin();
+        for (StepNumber number = steps_of_messages_.front()->number; number < last; ++number) {
+            const Step& step = *recording_.find(number);
+            if (model::is_run(step.subject) || follows_crash(step)) continue;
+            const model::StepInfo& info = info_of(recording_, step);
+            const bool is_notable = info.weight >= lightest_of_no_message &&
+                                    info.weight < weight_of_fault && info.mark != Mark::forgot &&
+                                    is_shown(recording_, step);
+            if (is_notable &&
+                (actors.contains(step.actor) || recording_.part(step.actor) != nullptr))
+                chosen_.insert(number);
+        }
+    }
+
+    /// If a server has lost nothing of these messages, the fault matters for what else it has lost,
+    /// such as a consumer group.
+    void add_other_losses() {
+        const auto is_loss = [&](const Step* step) {
+            return info_of(recording_, *step).mark == Mark::forgot ||
+                   remark_on(*step).access == Access::removal;
+        };
+        if (std::ranges::any_of(steps_of_messages_, is_loss)) return;
+        for (const StepNumber fault : kept_apart_)
+            for (const Step& step : recording_.steps | std::views::drop(fault)) {
+                if (step.at != recording_.find(fault)->at) break;
+                if (!model::is_run(step.subject) && is_loss(&step)) chosen_.insert(step.number);
+            }
+    }
+
+    /// A read or a refusal makes no sense without the write or the outage behind it.
+    void add_dependencies() {
+        for (const StepNumber number : std::set(chosen_)) {
+            const Step& step = *recording_.find(number);
+            if (!is_main(step)) continue;
+            require(remark_on(step).depends_on);
+            if (const StepNumber obstacle = obstacle_to(recording_, step); obstacle != sim::no_step)
+                chosen_.insert(obstacle);
+        }
+    }
+
+    /// One request can leave a step in the server, its reply, and what the client makes of that.
+    /// The last of them says it all.
+    void drop_echoes() {
+        for (const StepNumber number : std::set(chosen_)) {
+            const Step& step = *recording_.find(number);
+            const Step& execution = executed_at(recording_, step);
+            const Step* const request = request_of(recording_, execution);
+            if (request == nullptr) continue;
+            const Step* const in_server = recording_.find(execution.cause);
+            const bool is_echo =
+                in_server != nullptr && request_behind(recording_, *in_server) == request &&
+                remark_on(*in_server).access == Access::none && !is_counted(*in_server) &&
+                !kept_apart_.contains(in_server->number);
+            if (is_echo) chosen_.erase(in_server->number);
+            if (step.as<sim::Arrived>() == nullptr) chosen_.erase(step.cause);
+        }
+    }
+
+    /// The step that ends the transaction of an uncommitted write, or the end of the chain.
+    StepNumber end_of_transaction(const Step& write) const {
+        for (const Step* const step : steps_of_messages_)
+            if (const Recording::Remark& remark = remark_on(*step);
+                step->number > write.number && step->subject == write.subject &&
+                (remark.access == Access::committed_write || remark.access == Access::removal))
+                return step->number;
+        return horizon_ + 1;
+    }
+
+    /// Whether `other` is only a write to another message's own row, or the reply to its user.
+    bool is_unrelated(const Step& step, const Step& other) const {
+        const Recording::Remark& remark = remark_on(other);
+        const bool is_own_row = remark.access == Access::committed_write &&
+                                remark.depends_on == sim::no_step && !is_counted(other);
+        return other.subject != step.subject &&
+               (is_own_row || recording_.acceptances.contains(other.number));
+    }
+
+    /// The start of some work, or an uncommitted write, only matters if something happens before it
+    /// is over.
+    void add_windows() {
+        std::vector<StepNumber> starts;
+        const auto is_eventful = [&](StepNumber start, StepNumber end) {
+            for (auto next = chosen_.upper_bound(start); next != chosen_.end() && *next < end;
+                 ++next)
+                if (!is_unrelated(*recording_.find(start), *recording_.find(*next))) return true;
+            return false;
+        };
+        for (const Step* const step : steps_of_messages_) {
+            if (remark_on(*step).access == Access::uncommitted_write &&
+                is_eventful(step->number, end_of_transaction(*step)))
+                starts.push_back(step->number);
+            if (const Step* const end = end_of_work(recording_, *step);
+                end != nullptr &&
+                (end->at - step->at >= long_work || is_eventful(step->number, end->number)))
+                starts.push_back(step->number);
+        }
+        chosen_.insert(starts.begin(), starts.end());
+    }
+
+    void shorten(std::vector<ChainLink>& chain) const {
+        const auto importance = [&](const ChainLink& link) {
+            const Step& step = *recording_.find(link.step);
+            const auto is_required = [&](StepNumber each) { return required_.contains(each); };
+            const Recording::Remark& remark = remark_on(step);
+            const bool is_read = !remark.sentence.empty() || !remark.finding.empty();
+            // A publish causes all that follows it, and an acknowledgement ends only its attempt.
+            const Meaning meaning = info_of(recording_, step).meaning;
+            const std::uint32_t weight = is_read || meaning == Meaning::published ? weight_of_read
+                                         : meaning == Meaning::settled
+                                             ? lightest_of_message
+                                             : weight_of(recording_, step);
+            return std::tuple(
+                is_required(link.step) || std::ranges::any_of(link.repeats, is_required),
+                weight >= weight_of_read, is_main(step), weight, link.step);
+        };
+        while (chain.size() > preferred_chain_length) {
+            const auto least = std::ranges::min_element(chain, {}, importance);
+            if (std::get<0>(importance(*least))) return;
+            chain.erase(least);
+        }
     }
 
     const Recording& recording_;
+    std::string_view promise_;
     const properties::Verdict& verdict_;
     const Clues& clues_;
+    bool is_owed_;
+    /// No later step can have caused the violation.
+    StepNumber horizon_;
     std::set<StepNumber> ancestry_;
-    std::set<sim::Subject> others_;
-    std::set<StepNumber> told_;
+    InvolvedMessages messages_;
+    Recording::Counted counted_;
+    std::vector<const Step*> steps_of_messages_;
+
+    std::set<StepNumber> chosen_;
+    /// Chosen steps that stay when the chain is shortened.
+    std::set<StepNumber> required_;
+    /// Required steps that are not folded into a repeat.
+    std::set<StepNumber> kept_apart_;
 };
 
 }  // namespace
 
-std::vector<StepNumber> why(const Recording& recording, const properties::Verdict& verdict) {
-    if (verdict.holds != properties::Holds::violated || recording.steps.empty()) return {};
-    return Telling(recording, verdict).steps();
-}
-
-std::vector<StepNumber> why(const Recording& recording, const properties::Verdict& verdict,
-                            const Clues& clues) {
-    if (verdict.holds != properties::Holds::violated || recording.steps.empty()) return {};
-    return Account(recording, verdict, clues).steps();
-}
-
-StepNumber first_effect(const Recording& recording, std::uint32_t fault) {
-    for (const Step& step : recording.steps) {
-        const auto* const fired = step.as<sim::FaultFired>();
-        if (fired == nullptr || fired->fault != fault) continue;
-        const Step* const effect = effect_of(recording, step);
-        return effect == nullptr ? step.number : effect->number;
-    }
-    return sim::no_step;
-}
-
-StepNumber root_of(const Recording& recording, const properties::Verdict& verdict) {
-    StepNumber root = sim::no_step;
-    for (const StepNumber number : ancestry(recording, verdict)) {
-        const Step& step = *find_step(recording, number);
-        const Step* const cause = find_step(recording, step.cause);
-        const bool is_own_crash = step.as<sim::Crashed>() != nullptr &&
-                                  (cause == nullptr || cause->as<sim::FaultFired>() == nullptr);
-        if (step.as<sim::FaultFired>() != nullptr || decision_at(recording, step) || is_own_crash)
-            root = number;
-    }
-    return root;
+std::vector<ChainLink> why(const Recording& recording, const scenarios::PromiseVerdict& broken,
+                           const Clues& clues) {
+    if (broken.verdict.holds != properties::Holds::violated ||
+        recording.find(broken.verdict.step) == nullptr)
+        return {};
+    return ChainBuilder(recording, broken, clues).build();
 }
 
 }  // namespace redeliver::reports

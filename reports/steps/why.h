@@ -1,50 +1,41 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "explore/trial/trial_result.h"
-#include "properties/checking/verdict.h"
-#include "sim/step.h"
+#include "reports/steps/repeats.h"
 
+/// Chooses the steps that explain a violation.
+///
+/// The chain starts from the message that the verdict is about, and from what the promise counted
+/// for it, such as two charges, or an acceptance and no reply. It adds the faults that the
+/// violation needs. It crosses to another message where a step depends on that message: through a
+/// row, a mark, a batch, a poll or a crash. Of these messages it has the writes, the reads that
+/// chose a branch, the deliveries and the failures. It leaves out what went well and changed
+/// nothing.
 namespace redeliver::reports {
 
-/// Fewest and most steps that tell how a promise came to be broken, as far as there are so many.
-inline constexpr std::size_t fewest_reasons = 3;
-inline constexpr std::size_t most_reasons = 7;
+/// A longer chain loses its least important lines. It never loses a counted effect, a needed fault,
+/// the end of the last attempt, or a step that one of its reads depends on.
+inline constexpr std::size_t preferred_chain_length = 24;
 
-/// The steps that tell how a promise came to be broken, in the order in which they happened.
-///
-/// They are found by walking back from the breach: along `cause` edges, and along `previous` edges
-/// as far as these stay with the runs of the same message; from a request that could not be sent to
-/// what last befell its server, to which no edge leads. The fault or policy decision that this
-/// leads to is among them, then what says most about the message. When something is still owed,
-/// the end of the trial comes last. Empty unless the verdict is a violation that names a step.
-std::vector<sim::StepNumber> why(const scenarios::Recording& recording,
-                                 const properties::Verdict& verdict);
-
-/// What it takes to break a promise, as trials have shown.
+/// What further trials have shown about a violation.
 struct Clues {
-    /// Positions in the plan of the faults without which it does not break so.
-    std::vector<std::uint32_t> faults = {};
-    /// The setting of which another value keeps it with the least change: `worker.claim`.
+    /// The positions in the plan of the faults that it needs. Nothing if that was not tried.
+    std::optional<std::vector<std::uint32_t>> faults = {};
+    /// The messages that it needs, if they are known.
+    std::set<sim::Subject> messages = {};
+    /// The setting whose repair keeps the promise: `worker.claim`.
     std::string setting = {};
 };
 
-/// The same where more is known than edges tell, for a text that ends in a sentence about the
-/// breach: one step less at most, and never the end of the trial. What each of the faults did is
-/// among them whether or not an edge leads to it, of the decisions only the last one by the policy,
-/// and of other runs that the evidence names the row and the reply.
-std::vector<sim::StepNumber> why(const scenarios::Recording& recording,
-                                 const properties::Verdict& verdict, const Clues& clues);
-
-/// What a fault of the plan did first that a reader wants to see; the fault itself where that is
-/// nothing, `no_step` where it did not strike.
-sim::StepNumber first_effect(const scenarios::Recording& recording, std::uint32_t fault);
-
-/// The fault or policy decision that a breach goes back to: the last FaultFired or Decided that the
-/// same walk meets, or a Crashed that no fault made; `no_step` when there is none.
-sim::StepNumber root_of(const scenarios::Recording& recording, const properties::Verdict& verdict);
+/// The chain in the order in which its steps took place. It is empty unless the verdict is a
+/// violation that names a step.
+std::vector<ChainLink> why(const scenarios::Recording& recording,
+                           const scenarios::PromiseVerdict& broken, const Clues& clues = {});
 
 }  // namespace redeliver::reports

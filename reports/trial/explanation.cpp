@@ -107,6 +107,7 @@ std::string minimality_text(const ExplainedCase& explained) {
     const std::string trials = counted(shrunk.trials, "trial");
     if (shrunk.minimality == Minimality::budget_ended)
         return fmt::format("the budget ran out after {}; there may be a smaller case", trials);
+    if (shrunk.last_pass == 0) return fmt::format("after {}, nothing is left to remove", trials);
     return fmt::format(
         "after {}, no single change ({} tried) makes it smaller and keeps it broken{}", trials,
         grouped(shrunk.last_pass), choices_text(explained));

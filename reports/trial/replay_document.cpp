@@ -44,7 +44,10 @@ Json verdict_json(const Trial& trial, const scenarios::PromiseVerdict& promise) 
     json.add("at_us", microseconds(verdict.at));
     json.add("subject", recording.text(verdict.subject));
     json.add("evidence", verdict.evidence);
-    json.add("why", why(recording, verdict));
+    std::vector<sim::StepNumber> chain;
+    for (const ChainLink& link : why(recording, promise)) chain.push_back(link.step);
+    std::ranges::sort(chain);
+    json.add("why", chain);
     return json;
 }
 

@@ -1,16 +1,25 @@
 #include "reports/trial/sentences.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <ranges>
+#include <set>
 #include <string_view>
 
+#include "model/subjects.h"
 #include "reports/steps/describe.h"
 #include "reports/steps/faults.h"
 #include "reports/steps/handler_lines.h"
+#include "reports/steps/involved_messages.h"
+#include "reports/steps/step_causes.h"
+#include "reports/steps/step_sentences.h"
 #include "reports/steps/why.h"
 #include "reports/text/paragraph.h"
+#include "reports/text/words.h"
 #include "reports/trial/explanation.h"
 #include "sim/happenings.h"
 
@@ -47,11 +56,31 @@ std::optional<scenarios::Variation> nearest(const scenarios::Explanation& explan
     return first;
 }
 
-Clues clues_in(const scenarios::Explanation& explanation) {
-    Clues clues;
+/// The messages of this trial that the smallest case has too.
+std::set<sim::Subject> needed_messages(const Trial& trial,
+                                       const std::vector<scenarios::Message>& needed) {
+    const Recording& recording = *trial.result.recording;
+    std::set<sim::Subject> messages;
+    if (needed.empty()) return messages;
+    for (const Step& step : recording.steps)
+        if (model::is_run(step.subject)) messages.insert(recording.message_of(step.subject));
+    std::erase_if(messages, [&](sim::Subject message) {
+        const auto number =
+            system_of(trial.scenario).message_about(trial.scenario, recording.text(message));
+        return !number || std::ranges::count(needed, *number, &scenarios::Message::number) == 0;
+    });
+    return messages;
+}
+
+Clues clues_in(const scenarios::Explanation& explanation, const Trial& trial) {
+    Clues clues{.messages = needed_messages(trial, explanation.needed_messages)};
+    std::vector<std::uint32_t> needed;
     for (std::uint32_t fault = 0; fault < explanation.faults.size(); ++fault)
         if (explanation.faults[fault].need == scenarios::FaultNeed::Need::needed)
-            clues.faults.push_back(fault);
+            needed.push_back(fault);
+    // Of two faults that each do the damage alone, neither is needed, and yet one is its cause.
+    if (!needed.empty() || (explanation.trials > 0 && trial.plan.faults.empty()))
+        clues.faults = needed;
     if (const auto variation = nearest(explanation)) clues.setting = path_in(*variation);
     return clues;
 }
@@ -62,28 +91,101 @@ std::string with_other_value(const scenarios::Variation& variation) {
                        variation.setting.substr(path_in(variation).size() + 1));
 }
 
-/// Sees to it that a sentence about what a fault did says which one it was.
+/// Makes sure that the sentence about the effect of a fault says which fault it was.
 void name_fault(std::string& text, std::uint32_t fault, const sim::Fault& what, const Step& step) {
     const std::string name = fmt::format("fault {}", fault + 1);
     if (step.as<sim::FaultFired>() != nullptr)
-        text = fmt::format("fault {} fires: {}.", fault + 1, fault_text(what));
+        text = fmt::format("{} fires {}", name, fault_text(what));
     else if (text.find(name) == std::string::npos)
-        text.insert(text.size() - 1, ", " + name);
+        text += ", " + name;
 }
 
-/// A crash or a pause between two steps of a handler cuts no request that would say where it was.
+/// A crash or a pause between two requests cuts none off that would say where it was.
 void name_place(std::string& text, const Trial& trial, const Step& step) {
     const Recording& recording = *trial.result.recording;
     const Step* const cause = find_step(recording, step.cause);
     const auto* const fired = cause == nullptr ? nullptr : cause->as<sim::FaultFired>();
-    const bool is_crash = step.as<sim::Crashed>() != nullptr;
-    if (fired == nullptr || (!is_crash && step.as<sim::Paused>() == nullptr) ||
-        !describe(recording, step).about.empty())
+    if (fired == nullptr || weight_of(recording, step) == 0 || step.kind >= sim::first_free_kind ||
+        !describe(recording, step).about.empty() || !model::is_run(cause->subject))
         return;
-    const auto place = place_of(recording, trial.plan.faults[fired->fault], fired->fault);
-    if (place && place->line->kind == model::HandlerLine::Kind::step)
-        text.insert(std::min(text.find_first_of(":,"), text.size() - 1),
-                    fmt::format(" {} '{}'", place->side, place->line->words));
+    const sim::Fault& fault = trial.plan.faults[fired->fault];
+    const auto place = place_of(recording, fault, fired->fault);
+    const bool is_at_step = place && place->line->kind == model::HandlerLine::Kind::step &&
+                            cause->actor == step.actor && recording.part(step.actor) == nullptr;
+    const std::string when = is_at_step
+                                 ? fmt::format("{} '{}' for {}", place->side, place->line->words,
+                                               recording.text(cause->subject))
+                                 : fault_time_text(fault);
+    text.insert(std::min(text.rfind(", fault "), text.size()), " " + when);
+}
+
+/// `; it also holds message-1`, for the messages of the chain that a crash hits as bystanders.
+std::string bystanders_text(const Recording& recording, const Step& crash,
+                            const std::set<sim::Subject>& held,
+                            const std::vector<ChainLink>& chain) {
+    const Step* const cause = find_step(recording, crash.cause);
+    std::vector<std::string> names;
+    for (const sim::Subject message : held) {
+        const bool is_in_chain = std::ranges::any_of(chain, [&](const ChainLink& link) {
+            return recording.message_of(find_step(recording, link.step)->subject) == message;
+        });
+        const bool is_named =
+            (cause != nullptr && recording.message_of(cause->subject) == message) ||
+            describe(recording, crash).about == recording.text(message);
+        if (is_in_chain && !is_named) names.push_back(recording.text(message));
+    }
+    if (names.empty()) return {};
+    const bool has_another = cause != nullptr && model::is_run(cause->subject);
+    return fmt::format("; {} {}holds {}", recording.text(crash.actor), has_another ? "also " : "",
+                       fmt::join(names, " and "));
+}
+
+std::string repeats_text(const Recording& recording, const ChainLink& link) {
+    if (link.repeats.empty()) return {};
+    const auto process_of = [&](StepNumber number) {
+        const Step& step = *find_step(recording, number);
+        const Step* const request = request_behind(recording, step);
+        return recording.text((request == nullptr ? step : *request).actor);
+    };
+    std::set<std::string_view> others;
+    for (const StepNumber repeat : link.repeats) others.insert(process_of(repeat));
+    others.erase(process_of(link.step));
+    constexpr std::size_t most_names = 2;
+    const std::string names =
+        others.size() > most_names ? "other processes" : fmt::to_string(fmt::join(others, " and "));
+    return fmt::format(
+        " This happens {} more times{}, until {}.", grouped(link.repeats.size()),
+        others.empty() ? "" : ", also with " + names,
+        moment(executed_at(recording, *find_step(recording, link.repeats.back())).at));
+}
+
+/// The publishes of the chain's messages that have no step, by the step that follows each.
+std::map<StepNumber, std::string> buffered_in(const Recording& recording,
+                                              const std::vector<ChainLink>& chain) {
+    std::set<sim::Subject> messages;
+    StepNumber last = sim::no_step;
+    for (const ChainLink& link : chain) {
+        messages.insert(find_step(recording, link.step)->subject);
+        last = std::max(last, link.step);
+    }
+    constexpr std::size_t most_of_a_message = 2;
+    std::map<StepNumber, std::string> all;
+    for (const sim::Subject message : messages) {
+        const auto publishes = buffered_publishes(recording, message, last);
+        for (const auto& publish : publishes | std::views::take(most_of_a_message))
+            all.insert(publish);
+    }
+    return all;
+}
+
+/// Turns `, fault 1` into ` (fault 1)`, which reads better at the end of a clause.
+std::string with_fault_in_brackets(std::string text) {
+    constexpr std::string_view label = ", fault ";
+    const std::size_t at = text.rfind(label);
+    if (at == std::string::npos) return text;
+    text.insert(std::min(text.find_first_not_of("0123456789", at + label.size()), text.size()),
+                ")");
+    return text.replace(at, 2, " (");
 }
 
 std::string last_sentence(const Trial& trial, const scenarios::PromiseVerdict& broken) {
@@ -100,13 +202,7 @@ std::string last_sentence(const Trial& trial, const scenarios::PromiseVerdict& b
 }  // namespace
 
 std::string sentence_of(const Recording& recording, const Step& step) {
-    const model::HandlerLine* const line = line_of(recording, step);
-    const std::string text = model::StepContext{recording, step}.sentence();
-    // A broker has its own verb for this, such as to delete or to commit.
-    const bool is_ack = line != nullptr && line->words == "ack" &&
-                        info_of(recording, step).meaning == model::Meaning::settled;
-    return is_ack ? fmt::format("{} ('ack' in {}).", text, line->handler)
-                  : in_story_words(text, line) + ".";
+    return step_sentence(recording, step) + ".";
 }
 
 Json sentence_json(const Sentence& sentence) {
@@ -132,21 +228,41 @@ std::vector<Sentence> sentences(const Trial& trial, const scenarios::PromiseVerd
     const properties::Verdict& verdict = broken.verdict;
     const Step* const breach = find_step(recording, verdict.step);
     if (verdict.holds != properties::Holds::violated || breach == nullptr) return {};
-    const Clues clues = clues_in(explanation);
+    const Clues clues = clues_in(explanation, trial);
+    const std::vector<ChainLink> chain = why(recording, broken, clues);
+    const HeldMessages held = held_at_crashes(recording);
+    const auto remedy = nearest(explanation);
+    std::map<StepNumber, std::string> buffered = buffered_in(recording, chain);
     std::vector<Sentence> all;
-    for (const StepNumber number : why(recording, verdict, clues)) {
-        const Step& step = *find_step(recording, number);
-        std::string text = sentence_of(recording, step);
-        if (info_of(recording, step).decision != nullptr && nearest(explanation))
-            text.insert(text.size() - 1, with_other_value(*nearest(explanation)));
+    sim::Instant at = breach->at;
+    for (const ChainLink& link : chain) {
+        const Step& step = *find_step(recording, link.step);
+        while (!buffered.empty() &&
+               buffered.begin()->first <= executed_at(recording, step).number) {
+            const auto publish = buffered.extract(buffered.begin());
+            all.push_back(
+                {publish.key(), find_step(recording, publish.key())->at, publish.mapped() + "."});
+        }
+        std::string text = step_sentence(recording, step);
+        if (const auto decision = info_of(recording, step).decision;
+            decision != nullptr && remedy && decision({recording, step}).setting == clues.setting)
+            text += with_other_value(*remedy);
         name_place(text, trial, step);
-        for (const std::uint32_t fault : clues.faults)
-            if (first_effect(recording, fault) == number)
+        for (const std::uint32_t fault : clues.faults.value_or(std::vector<std::uint32_t>()))
+            if (first_effect(recording, fault) == link.step)
                 name_fault(text, fault, trial.plan.faults[fault], step);
-        all.push_back({number, step.at, std::move(text)});
+        if (const auto crash = held.find(link.step); crash != held.end())
+            text += bystanders_text(recording, step, crash->second, chain);
+        all.push_back(
+            {link.step, executed_at(recording, step).at,
+             with_fault_in_brackets(std::move(text)) + "." + repeats_text(recording, link)});
+        // What is owed in the end is owed at any time after the last thing that happened.
+        const StepNumber last = link.repeats.empty() ? link.step : link.repeats.back();
+        at = std::max(at, executed_at(recording, *find_step(recording, last)).at);
     }
-    // What is owed in the end is so at any time after the last thing that happened to it.
-    const sim::Instant at = all.empty() ? breach->at : std::max(breach->at, all.back().at);
+    if (verdict.breach == properties::Breach::owed)
+        if (const auto missing = unreached_steps_sentence(recording, broken.name, verdict.subject))
+            all.push_back({verdict.step, at, *missing + "."});
     all.push_back({verdict.step, at, last_sentence(trial, broken)});
     return all;
 }

@@ -24,11 +24,9 @@ struct Sentence {
 /// As documents have it.
 Json sentence_json(const Sentence& sentence);
 
-/// How a promise came to be broken, in three to seven sentences as far as there is so much to tell;
-/// the last one says that it broke and which run broke it. They are about the steps of `why`, given
-/// what the explanation found: each fault that is needed has a sentence that names it, and of the
-/// decisions only one is told of which another value keeps the promise. Empty unless the verdict is
-/// a violation that names a step; the trial has its recording.
+/// The chain of `why` in sentences, given what the explanation has found. Each needed fault has a
+/// sentence that names it, and the last sentence says which message broke the promise. Empty unless
+/// the verdict is a violation that names a step. The trial must have its recording.
 std::vector<Sentence> sentences(const Trial& trial, const scenarios::PromiseVerdict& broken,
                                 const scenarios::Explanation& explanation);
 

@@ -149,6 +149,21 @@ void ChatWorld::hand_out(const std::vector<Message>& messages) {
             own, {}, [&](std::uint32_t place) { return std::pair(messages[place].at, place); });
 }
 
+void ChatWorld::annotate(Recording& recording) {
+    // Some promises also follow requests and faults, but only to excuse what those interrupt.
+    static const auto counted = [] {
+        sim::KindMask of_engine;
+        for (sim::StepKind kind = 0; kind < sim::first_free_kind; ++kind)
+            of_engine |= sim::KindMask::of(kind);
+        decltype(Recording::counted) all;
+        for (const properties::PromiseInfo& info : properties::promises())
+            all[std::string(info.name)].kinds =
+                properties::make_property(info.name, {})->observes() & ~of_engine;
+        return all;
+    }();
+    recording.counted = counted;
+}
+
 void ChatWorld::add_servers() {
     broker_.attach(world_.add_node(
         {.name = std::string(broker_name), .service = &broker_, .obedient = &broker_}));

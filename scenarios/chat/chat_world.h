@@ -37,6 +37,7 @@ public:
     sim::World& world() override { return world_; }
     std::span<const model::Part* const> parts() const override { return parts_; }
     std::unique_ptr<StateKey> make_state_key() override;
+    void annotate(Recording& recording) override;
     model::RedisService& broker() { return broker_; }
     ChatDatabase& database() { return database_; }
     /// The ids that users are told are appended there.

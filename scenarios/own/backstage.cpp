@@ -354,7 +354,7 @@ void Backstage::note_row(std::size_t table, RowChange change, const Moment& mome
     if (change == updated || change == reverted) return;
     if (change == inserted && tables_[table].accepts &&
         inputs_.messages.get(moment.subject).is_known)
-        promises_.on_broker(model::Meaning::accepted, {moment.step, moment.at, moment.subject});
+        promises_.on_accepted({moment.step, moment.at, moment.subject});
     const int more = change == inserted || change == restored ? 1 : -1;
     promises_.on_event(tables_[table].channel, moment, more, nullptr);
     // A DELETE does not undo an event: if it did, a cleanup job could hide a duplicate.

@@ -81,6 +81,7 @@ public:
     void annotate(model::Recording& recording) override {
         annotated_ = &recording;
         recording.hidden_fields = hidden_fields_;
+        promises_.annotate(recording);
     }
 
     const Declared& declared() const { return known_ != nullptr ? *known_ : declared_; }

@@ -9,6 +9,7 @@
 
 #include "scenarios/own/backstage.h"
 #include "scenarios/own/database_server.h"
+#include "scenarios/own/query_remarks.h"
 #include "scenarios/own/sql.h"
 #include "scenarios/own/waiting_line.h"
 #include "scenarios/story/node_names.h"
@@ -39,7 +40,10 @@ public:
         const own::OneAtATime::Turn turn(turns_);
         const auto outcome = send(query.statement, {}, server_.message_in(query.values));
         if (!outcome.arrived()) return Outcome<SqlAnswer>(outcome.fate());
-        return Outcome<SqlAnswer>(answer_of(query, outcome.value()));
+        SqlAnswer answer = answer_of(query, outcome.value());
+        if (server_.backstage().annotated() != nullptr)
+            own::remark_on_query(server_, {sql, parameters, query, is_in_transaction_}, answer);
+        return Outcome<SqlAnswer>(std::move(answer));
     }
 
     Outcome<BatchAnswer> execute_batch(std::string_view sql, std::span<const SqlValue> parameters) {

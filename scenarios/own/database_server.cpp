@@ -109,9 +109,22 @@ void DatabaseServer::note(RowChange change, database::TableId id, database::RowV
                                    : message.value_or(world().subject(column_text(row.front())));
     const std::optional<RowChanged> step =
         backstage_.has_workload() ? packed(change, index(id), row, about) : std::nullopt;
+    const model::Noted text = step ? model::Noted{} : as_text(change, index(id), row);
     const sim::StepNumber number =
-        step ? world().record(node(), about, *step)
-             : world().record(node(), about, as_text(change, index(id), row));
+        step ? world().record(node(), about, *step) : world().record(node(), about, text);
+    if (model::Recording* const recording = backstage_.annotated()) {
+        using Access = model::Recording::Remark::Access;
+        model::Recording::Remark& remark = recording->remarks[number];
+        if (!step)
+            remark.sentence = row_sentence({.who = world().node(node()).spec.name,
+                                            .what = std::string(world().names().text(text.what)),
+                                            .about = world().text(about),
+                                            .detail = std::string(world().names().text(text.how))});
+        remark.table = tables().schema.tables[index(id)].name;
+        remark.access = change == RowChange::deleted || change == RowChange::lost
+                            ? Access::removal
+                            : Access::committed_write;
+    }
     backstage_.note_row(index(id), change, {number, world().now(), about});
     if (watcher_) watcher_(index(id), change, row, {number, world().now(), about});
 }

@@ -31,6 +31,7 @@ public:
 
     const Tables& tables() const { return sql_->tables(); }
     using model::DatabaseService::tables;
+    Backstage& backstage() const { return backstage_; }
     SqlCache& sql() { return *sql_; }
     void watch(Watcher watcher) { watcher_ = std::move(watcher); }
 

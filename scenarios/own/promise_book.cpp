@@ -81,6 +81,7 @@ void PromiseBook::add(const PromiseTerms& terms, std::string_view counted,
             effect;
         entries_.back().info.deadline = terms.limit;
         entries_.back().is_excused = terms.is_excused;
+        entries_.back().counts_arrivals = terms.limit > Duration{} || terms.wants == in_sent_order;
         audiences_[effect].entries.insert(entries_.size() - 1);
     };
     const auto count = [&](std::string_view ending, std::string sentence,
@@ -89,6 +90,7 @@ void PromiseBook::add(const PromiseTerms& terms, std::string_view counted,
         const EffectCount* const counts = fold.get();
         promise(ending, std::move(sentence), std::move(fold));
         entries_.back().count = counts;
+        widen_none_lost(effect);
     };
     const auto ordered = [&](properties::InOrder::Of order, std::string_view verb) {
         promise("in_order",
@@ -111,11 +113,17 @@ void PromiseBook::add(const PromiseTerms& terms, std::string_view counted,
     case exactly_one:
         return count("exactly_once", fmt::format("Every message has one {} in the end.", event),
                      EffectCount::Wants::exactly_one);
-    case none_lost:
-        return promise(
-            "none_lost",
-            fmt::format("Every published message has {} or is dead-lettered in the end.", one),
-            std::make_unique<properties::NoneLost>(event));
+    case none_lost: {
+        auto fold = std::make_unique<properties::NoneLost>(event);
+        properties::NoneLost* const none_lost = fold.get();
+        promise("none_lost",
+                fmt::format("Every published message has {} or is dead-lettered in the end.", one),
+                std::move(fold));
+        entries_.back().none_lost = none_lost;
+        entries_.back().covering_sentence =
+            fmt::format("Every message has {} or is dead-lettered in the end.", one);
+        return widen_none_lost(effect);
+    }
     case in_order: return ordered(properties::InOrder::Of::publication, "published");
     case in_sent_order: return ordered(properties::InOrder::Of::sending, "sent");
     case in_time:
@@ -131,25 +139,40 @@ void PromiseBook::add(const PromiseTerms& terms, std::string_view counted,
     case accepted_at_least_one:
         return promise(
             "at_least_once",
-            fmt::format("Every accepted message has {} or is dead-lettered in the end.", one),
+            fmt::format(
+                "Every accepted or published message has {} or is dead-lettered in the end.", one),
             std::make_unique<properties::NoneLost>(event));
     case accepted_exactly_one:
         return promise(
             "exactly_once",
-            fmt::format("Every accepted message has {} or is dead-lettered, and none has two.",
-                        one),
+            fmt::format(
+                "Every accepted or published message has {} or is dead-lettered, and none has two.",
+                one),
             std::make_unique<properties::NoneLost>(event, properties::NoneLost::Effects::once));
     case between:
         return promise(
             "between",
-            fmt::format("Every accepted message has {} {} to {} after it arrived, or is "
-                        "dead-lettered.",
-                        one, sim::length(terms.earliest), sim::length(terms.limit)),
+            fmt::format(
+                "Every accepted or published message has {} {} to {} after it arrived, or is "
+                "dead-lettered.",
+                one, sim::length(terms.earliest), sim::length(terms.limit)),
             std::make_unique<properties::DoneBetween>(inputs_, terms.earliest, terms.limit, event));
     case deserved_dead_letters:
         add("dead_letters_are_deserved", "Only messages that can never succeed are dead-lettered.",
             std::make_unique<properties::DeadLettersDeserved>(inputs_))
             .is_excused = terms.is_excused;
+    }
+}
+
+void PromiseBook::widen_none_lost(Channel effect) {
+    const bool is_always_needed = std::ranges::any_of(entries_, [&](const Entry& entry) {
+        return entry.effect == effect && entry.count != nullptr &&
+               entry.count->wants() != EffectCount::Wants::at_most_one;
+    });
+    for (Entry& entry : entries_) {
+        if (!is_always_needed || entry.effect != effect || entry.none_lost == nullptr) continue;
+        entry.none_lost->cover(inputs_);
+        entry.info.promise = forever(entry.covering_sentence);
     }
 }
 
@@ -204,6 +227,19 @@ void PromiseBook::on_sent(sim::Subject message) {
     for (const Entry& entry : entries_) entry.fold->on_sent(message);
 }
 
+void PromiseBook::annotate(model::Recording& recording) {
+    recording_ = &recording;
+    for (const Entry& entry : entries_)
+        if (entry.counts_arrivals || entry.info.needs_whole_load)
+            recording.counted[std::string(entry.info.name)].kinds =
+                sim::kinds_of<model::MessageArrived>;
+}
+
+void PromiseBook::on_accepted(const properties::Occurrence& when) {
+    if (recording_ != nullptr) recording_->acceptances.insert(when.step);
+    for (const Entry& entry : entries_) entry.fold->on_accepted(when);
+}
+
 void PromiseBook::on_broker(model::Meaning meaning, const properties::Occurrence& when) {
     for (const Entry& entry : entries_)
         if (meaning != model::Meaning::dead_lettered || !entry.is_excused ||
@@ -229,6 +265,8 @@ void PromiseBook::on_event(Channel channel, const Moment& moment, int change, co
     const properties::Occurrence when{moment.step, moment.at, moment.subject};
     for (const std::size_t index : audiences_[channel].entries) {
         Entry& entry = entries_[index];
+        if (recording_ != nullptr)
+            recording_->counted[std::string(entry.info.name)].steps.insert(moment.step);
         for (const auto& [wanted, found] : entry.checks) {
             if (wanted != channel || change < 0) continue;
             entry.fold->matters();

@@ -48,7 +48,11 @@ public:
 
     Channel channel(std::string_view event);
 
+    /// From now on, notes in the recording what each promise counts.
+    void annotate(model::Recording& recording);
+
     void on_sent(sim::Subject message);
+    void on_accepted(const properties::Occurrence& when);
     void on_broker(model::Meaning meaning, const properties::Occurrence& when);
     /// `value` is the event itself, or null for a row.
     void on_event(Channel channel, const Moment& moment, int change, const void* value);
@@ -65,6 +69,11 @@ private:
         std::unique_ptr<properties::DeliveryPromise> fold;
         std::optional<Channel> effect = {};
         const properties::EffectCount* count = nullptr;
+        /// Only set for `none_lost`, with its sentence if it covers unpublished messages too.
+        properties::NoneLost* none_lost = nullptr;
+        std::string covering_sentence = {};
+        /// The time or the order in which messages arrive is part of the promise.
+        bool counts_arrivals = false;
         std::vector<std::pair<Channel, EventCheck>> checks = {};
         EndCheck at_end = {};
         MessageCheck each_at_end = {};
@@ -81,6 +90,9 @@ private:
 
     Entry& add(std::string name, std::string sentence,
                std::unique_ptr<properties::DeliveryPromise> fold);
+    /// If an effect is promised for every message, the column `lost` counts unpublished messages
+    /// too. The `none_lost` of that effect must not hold beside it.
+    void widen_none_lost(Channel effect);
     /// The verdict on the first message that the check objects to. Vacuous without messages.
     properties::Verdict check_each(const MessageCheck& found,
                                    const properties::Occurrence& end) const;
@@ -90,6 +102,7 @@ private:
 
     const sim::World& world_;
     const properties::Inputs& inputs_;
+    model::Recording* recording_ = nullptr;
     std::vector<Entry> entries_;
     std::deque<Audience> audiences_;  // By channel.
 };

@@ -96,9 +96,20 @@ void row_line(const model::StepContext& context, model::Line& line) {
     }
 }
 
-/// `postgres commits a row in payments for order-1`
-std::string row_sentence(const model::StepContext& context) {
-    const model::Line line = context.line();
+std::string row_step_sentence(const model::StepContext& context) {
+    return row_sentence(context.line());
+}
+
+constexpr auto steps_of_rows = std::to_array<model::StepInfo>({{.kind = RowChanged::kind,
+                                                                .name = "RowChanged",
+                                                                .line = row_line,
+                                                                .sentence = row_step_sentence,
+                                                                .mark = model::Mark::stored,
+                                                                .weight = 85}});
+
+}  // namespace
+
+std::string row_sentence(const model::Line& line) {
     // The title of a new row ends with the type of the event that it counts as.
     const std::string title = line.what.substr(0, line.what.find(" ("));
     const std::string about = line.about.empty() ? "" : " for " + line.about;
@@ -113,15 +124,6 @@ std::string row_sentence(const model::StepContext& context) {
     return fmt::format("{} {} {}{}{}", line.who, verb, title.substr(adjective.size()), about,
                        line.detail.empty() ? "" : " (" + line.detail + ")");
 }
-
-constexpr auto steps_of_rows = std::to_array<model::StepInfo>({{.kind = RowChanged::kind,
-                                                                .name = "RowChanged",
-                                                                .line = row_line,
-                                                                .sentence = row_sentence,
-                                                                .mark = model::Mark::stored,
-                                                                .weight = 85}});
-
-}  // namespace
 
 bool pack_row(RowChanged& step, database::RowView row, std::span<const ColumnTraits> traits,
               sim::Subject about, sim::World& world) {

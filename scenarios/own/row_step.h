@@ -31,4 +31,7 @@ std::string column_text(const model::database::Value& value, const ColumnTraits&
 
 std::span<const model::StepInfo> row_steps();
 
+/// `postgres commits a row in payments for order-1`, from the line of a changed row.
+std::string row_sentence(const model::Line& line);
+
 }  // namespace redeliver::own

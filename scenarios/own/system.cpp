@@ -77,8 +77,7 @@ void System::has_capacity(int at_a_time, Duration mean_work_time, std::string se
 
 void System::record_accepted(MessageId message) {
     const sim::World& trial = backstage_.world();
-    backstage_.promises().on_broker(model::Meaning::accepted,
-                                    {trial.recorder().last(), trial.now(), message});
+    backstage_.promises().on_accepted({trial.recorder().last(), trial.now(), message});
 }
 
 Duration System::time_for(MessageId message, const Distribution& time) {

@@ -169,10 +169,12 @@ private:
             if (std::ranges::none_of(entries, [&](const Instance& entry) {
                     return entry.child == child && stands(entry, promise_.effect);
                 }))
-                return owe(message, is_taken_back(entries, promise_.effect, child)
-                                        ? fmt::format("was accepted, and its {}{} was taken back",
-                                                      event(), for_child(child))
-                                        : "was accepted and has no " + event() + for_child(child));
+                return owe(
+                    message,
+                    fmt::format(fmt::runtime(is_taken_back(entries, promise_.effect, child)
+                                                 ? "{}, and its {}{} was taken back"
+                                                 : "{} and has no {}{}"),
+                                states().get(message).reason_to_owe(), event(), for_child(child)));
     }
 
     // ------------------------------------------------------------------ the row of a key

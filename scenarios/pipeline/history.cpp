@@ -92,9 +92,12 @@ void History::record_effect(const Effect& effect, const own::Moment& moment) {
          find_named(design_.services, effect.name) != nullptr, moment.at});
 }
 
-void History::mark_as_decisive(const own::Moment& moment) {
-    if (model::Recording* const recording = backstage_.annotated())
-        recording->remarks[moment.step].is_decisive = true;
+void History::note_counted(const std::string& place, const own::Moment& moment) {
+    model::Recording* const recording = backstage_.annotated();
+    if (recording == nullptr || place.empty()) return;
+    for (const Promise& promise : design_.promises)
+        if (promise.effect.name == place || promise.other.name == place)
+            recording->counted[promise.name].steps.insert(moment.step);
 }
 
 void History::erase_effects(const std::string& place, MessageId message) {
@@ -109,6 +112,12 @@ void History::on_row(std::size_t table, RowChange change, model::database::RowVi
     const std::string& name = design_.tables[table].name;
     if (backstage_.annotated() != nullptr) {
         record_write(table, change, row, moment);
+        note_counted(name, moment);
+        // The inbox holds the name of a handler in the place of a status.
+        if (name == inbox_table && change == RowChange::inserted)
+            backstage_.annotated()->remarks[moment.step].sentence =
+                "postgres commits a row in " + name + " for " +
+                backstage_.world().text(moment.subject);
         if (change == RowChange::inserted) record_effect({name}, moment);
         if (change == RowChange::updated) record_effect({name, std::string(row[1].text())}, moment);
         if (change == RowChange::deleted || change == RowChange::lost)
@@ -131,7 +140,6 @@ void History::on_row(std::size_t table, RowChange change, model::database::RowVi
     if (change == RowChange::lost) entry->is_lost = true;
     if (change == RowChange::deleted) entry->is_undone = place.undoing.contains(moment.subject);
     if (change == RowChange::restored) entry->is_undone = false;
-    if (change == RowChange::deleted && entry->is_undone) mark_as_decisive(moment);
     if (change != RowChange::lost && entry->statuses.back().name != status.name)
         entry->statuses.push_back(status);
     count(place, moment);
@@ -154,6 +162,9 @@ void History::on_keyed_row(Place& place, RowChange change, model::database::RowV
     const KeyedRow before = row_of(place.name, key);
     const auto seen = place.seen.find(moment.subject);
     std::vector<Instance>& entries = place.entries[moment.subject];
+    if (model::Recording* const recording = backstage_.annotated();
+        recording != nullptr && !place.updates[key].empty())
+        recording->remarks[moment.step].depends_on = place.updates[key].back().when.step;
     place.updates[key].push_back({.when = occurrence_of(moment),
                                   .before = before,
                                   .after = now,
@@ -161,21 +172,20 @@ void History::on_keyed_row(Place& place, RowChange change, model::database::RowV
                                   .entry = entries.size()});
     const auto child = static_cast<std::uint32_t>(place.children > 0 ? row[5].integer() : 0);
     entries.push_back({child, 0, {{"", occurrence_of(moment)}}});
-    if (model::Recording* const recording = backstage_.annotated())
-        recording->remarks[moment.step].is_shared = true;
     count(place, moment);
 }
 
 void History::on_call(const Service& service, std::uint32_t child, const own::Moment& moment) {
     record_effect({service.name}, moment);
     erase_effects(service.undoes, moment.subject);
+    note_counted(service.name, moment);
+    note_counted(service.undoes, moment);
     if (const auto place = places_.find(service.name); place != places_.end()) {
         place->second.entries[moment.subject].push_back({child, 0, {{"", occurrence_of(moment)}}});
         count(place->second, moment);
     }
     const auto undone = places_.find(service.undoes);
     if (undone == places_.end()) return;
-    mark_as_decisive(moment);
     // It takes back one call, or one for each child. A call that comes later stays.
     std::set<std::uint32_t> children;
     for (Instance& entry : undone->second.entries[moment.subject])

@@ -103,8 +103,9 @@ private:
     /// These two keep Recording::effects, if the trial is recorded.
     void record_effect(const Effect& effect, const own::Moment& moment);
     void erase_effects(const std::string& place, MessageId message);
-    /// An explanation must not leave out the step that takes an effect back.
-    void mark_as_decisive(const own::Moment& moment);
+    /// Notes the step for each promise that is about this table or service, if the trial is
+    /// recorded.
+    void note_counted(const std::string& place, const own::Moment& moment);
     /// Tells the promise book how many effects the message has now.
     void count(Place& place, const own::Moment& moment);
 

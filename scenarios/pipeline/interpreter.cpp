@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <utility>
 
 #include <fmt/format.h>
@@ -81,6 +82,14 @@ std::string missing_row_text(const Step& step) {
                                                    : "");
 }
 
+/// `on_error runs: rollback, ack`
+std::string branch_text(const std::string& key, const Steps& branch) {
+    if (branch.empty()) return key + " skips all later steps";
+    std::string text = key + " runs: ";
+    for (const Step& step : branch) text += (&step == &branch.front() ? "" : ", ") + words_of(step);
+    return text;
+}
+
 /// Null if these branches do not say what follows this failure.
 const Steps* branch_in(const ErrorBranches& branches, Result failure) {
     if (failure == Result::no_answer && branches.on_no_answer) return &*branches.on_no_answer;
@@ -130,15 +139,6 @@ Result Interpreter::handle(Item item, Source& source) {
 
 Result Interpreter::handle_row(Item item, std::int64_t due, Source& source) {
     polled_due_ = due;
-    if (system_.backstage().annotated() != nullptr && !handler_.poll.locks &&
-        !system_.polled_rows.emplace(&handler_, item, due).second)
-        system_.remark(
-            item.message,
-            [&] {
-                return "; later, " + std::string(sim::Process::current()->name()) +
-                       " takes the same row of " + handler_.poll.table + " again";
-            },
-            true);
     if (!handler_.poll.locks) return handle(item, source);
     start(item, source);
     is_in_transaction_ = true;
@@ -147,6 +147,8 @@ Result Interpreter::handle_row(Item item, std::int64_t due, Source& source) {
         const auto row = database().query(handler_.poll.lock,
                                           {system_.name_of(message_), due, std::int64_t{child_}});
         result = result_of(row);
+        if (model::Recording::Remark* const remark = system_.last_remark(message_))
+            remark->sentence.clear();
         // The poll must not spin on a row that another thread holds.
         if (result == Result::done)
             result = row->rows.empty() ? Result::failed : run(handler_.steps, false);
@@ -174,8 +176,9 @@ Result Interpreter::run(const Steps& steps, bool is_error_branch) {
                 execute({.verb = Verb::nack});
             return outcome.result;
         }
-        if (outcome.branch != nullptr && *outcome.branch)
-            return run(**outcome.branch, is_error_branch);
+        if (outcome.branch == nullptr) continue;
+        remark_on_branch(step, *outcome.branch);
+        if (*outcome.branch) return run(**outcome.branch, is_error_branch);
     }
     return Result::done;
 }
@@ -195,12 +198,22 @@ void Interpreter::remark_on_failure(const Step& step, const Steps* branch) {
                                 : is(step.errors.on_no_answer) || is(handler_.errors.on_no_answer)
                                     ? "on_no_answer"
                                     : "on_error";
-        std::string words = "; '" + words_of(step) + "' fails in " + handler_.name;
-        for (std::size_t at = 0; branch != nullptr && at < branch->size(); ++at)
-            words += (at > 0 ? ", " : ", and " + key + " runs: ") + words_of((*branch)[at]);
-        return words;
+        return "; '" + words_of(step) + "' fails in " + handler_.name +
+               (branch == nullptr ? ""
+                : branch->point   ? ", and " + branch_text(key, *branch)
+                                  : ", and the default " + branch_text(key, *branch));
     };
-    system_.remark(message_, text, true);
+    system_.remark(message_, text);
+}
+
+void Interpreter::remark_on_branch(const Step& step, const std::optional<Steps>& branch) {
+    system_.remark(message_, [&] {
+        std::string text = "; it goes on with its next step";
+        for_each_branch(system_.design, step, [&](const std::string& key, const Steps& steps) {
+            if (branch && &steps == &*branch) text = "; so " + branch_text(key, steps);
+        });
+        return text;
+    });
 }
 
 void Interpreter::note_line(std::size_t line) {
@@ -219,12 +232,19 @@ void Interpreter::note_end() {
         recording->positions[message_].back().is_finished = true;
 }
 
-void Interpreter::note_finding(std::string_view finding, sim::StepNumber blocked_by) {
+void Interpreter::note_finding(std::string_view finding, sim::StepNumber depends_on) {
     model::Recording::Remark* const remark = system_.last_remark(message_);
     if (remark == nullptr) return;
     remark->finding = finding;
-    remark->is_decisive = true;
-    remark->blocked_by = blocked_by;
+    remark->depends_on = depends_on;
+}
+
+void Interpreter::note_result(const Step& step, std::string_view result) {
+    if (model::Recording::Remark* const remark = system_.last_remark(message_))
+        remark->sentence =
+            fmt::format("{} runs '{}' for {}{}, and {}", sim::Process::current()->name(),
+                        words_of(step), system_.name_of(message_),
+                        child_ == 0 ? "" : fmt::format(" (child={})", child_), result);
 }
 
 sim::StepNumber Interpreter::last_update(const Step& step) const {
@@ -232,6 +252,14 @@ sim::StepNumber Interpreter::last_update(const Step& step) const {
     const auto found = all.find(system_.key_of(message_));
     return found == all.end() || found->second.empty() ? sim::no_step
                                                        : found->second.back().when.step;
+}
+
+sim::StepNumber Interpreter::update_behind(const Step& step, const KeyedRow& row) const {
+    const auto& all = system_.history.updates(step.name);
+    if (const auto found = all.find(system_.key_of(message_)); found != all.end())
+        for (const History::Update& update : found->second | std::views::reverse)
+            if (update.after == row) return update.when.step;
+    return sim::no_step;
 }
 
 void Interpreter::note_duplicate(const Step& step) {
@@ -248,6 +276,7 @@ Interpreter::Outcome Interpreter::execute_with_tries(const Step& step) {
     Duration backoff = step.backoff;
     for (std::uint32_t tries = 1; outcome.result != Result::done && tries < step.tries; ++tries) {
         remark_on_failure(step, nullptr);
+        system_.remark(message_, [] { return ", which will try it again"; });
         System::sleep_for(backoff);
         backoff = std::min(2 * backoff, longest_backoff(step));
         const bool may_have_effect = outcome.result == Result::no_answer;
@@ -372,6 +401,12 @@ Interpreter::Outcome Interpreter::run_statement(const Step& step, std::uint32_t 
     }
     const auto answer = send_statement(database(), step, parameters_of(step, child));
     if (const Result result = result_of(answer); result != Result::done) return {result};
+    if (system_.backstage().annotated() != nullptr) {
+        // The story has no SQL, so its explanations have none either.
+        system_.last_remark(message_)->sentence.clear();
+        if (is_write(step) && is_in_transaction_ && answer->affected > 0)
+            note_result(step, "does not commit yet");
+    }
     if (step.verb == Verb::join) return after_join(step, answer.value());
     if (system_.design.tables[step.target].is_keyed) return after_keyed(step, answer.value());
     const bool has_row = answer->affected > 0;
@@ -379,6 +414,7 @@ Interpreter::Outcome Interpreter::run_statement(const Step& step, std::uint32_t 
         note_duplicate(step);
         return {.branch = &step.if_exists};
     }
+    if (has_row && step.verb == Verb::read) note_result(step, "finds the row");
     if (has_row) return {};
     if (step.if_missing) {
         system_.record(message_, Missing{});
@@ -406,17 +442,15 @@ Interpreter::Outcome Interpreter::after_keyed(const Step& step, const SqlAnswer&
                                                 fields[2].integer()};
     const bool is_met = meets_conditions(step, row, system_.version_of(message_));
     system_.record(message_, RowRead{});
-    if (model::Recording* const recording = system_.backstage().annotated())
-        recording->remarks[system_.world().recorder().last_about(message_).number] = {
-            .text = fmt::format(" the row in {} (key={}{} version={} counter={}){}", step.name,
-                                system_.key_of(message_),
-                                row.status == "new" ? "" : " status=" + row.status, row.version,
-                                row.counter, is_met ? "" : ", which does not meet the condition"),
-            .is_shared = true,
-            .finding = fmt::format("finds {}version={} counter={}",
-                                   row.status == "new" ? "" : "status=" + row.status + " ",
-                                   row.version, row.counter)};
-    if (!is_met) note_finding("finds that the condition is not met", last_update(step));
+    if (system_.backstage().annotated() != nullptr) {
+        const std::string values = fmt::format(
+            "{}version={} counter={}", row.status == "new" ? "" : "status=" + row.status + " ",
+            row.version, row.counter);
+        note_finding("finds " + values, update_behind(step, row));
+        note_result(step, fmt::format("finds the row (key={} {}){}", system_.key_of(message_),
+                                      values, is_met ? "" : ", which does not meet the condition"));
+    }
+    if (!is_met) note_finding("finds that the condition is not met", update_behind(step, row));
     return {.branch = is_met ? nullptr : &step.if_missing};
 }
 
@@ -431,9 +465,8 @@ Interpreter::Outcome Interpreter::after_join(const Step& step, const SqlAnswer& 
     if (model::Recording::Remark* const remark = system_.last_remark(message_)) {
         note_finding(fmt::format("finds {} of {}{}", found, wanted,
                                  step.where.empty() ? "" : " with status " + step.where));
-        remark->text = fmt::format(
-            " in {}, and {}{}", step.name, remark->finding,
-            is_in_transaction_ ? "; it cannot see what others have not committed yet" : "");
+        note_result(step, remark->finding);
+        if (is_in_transaction_) remark->text = "; it cannot see what others have not committed yet";
     }
     return {.branch = found >= wanted ? nullptr : &step.if_missing};
 }

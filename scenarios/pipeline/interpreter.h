@@ -79,9 +79,14 @@ private:
     void remark_on_failure(const Step& step, const Steps* branch);
     void note_duplicate(const Step& step);
     /// Notes what the step has found, if the trial is recorded. See Recording::Remark.
-    void note_finding(std::string_view finding, sim::StepNumber blocked_by = sim::no_step);
+    void note_finding(std::string_view finding, sim::StepNumber depends_on = sim::no_step);
+    /// The same for a result that only explanations show: `sets the mark for message-1`.
+    void note_result(const Step& step, std::string_view result);
+    void remark_on_branch(const Step& step, const std::optional<Steps>& branch);
     /// The commit that last changed the message's row in a keyed table.
     sim::StepNumber last_update(const Step& step) const;
+    /// The commit that gave that row the values which a read has returned.
+    sim::StepNumber update_behind(const Step& step, const KeyedRow& row) const;
     /// These two keep Recording::positions, if the trial is recorded.
     void note_line(std::size_t line);
     void note_end();

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "scenarios/json/units.h"
 #include "scenarios/pipeline/pinned_steps.h"
 #include "scenarios/pipeline/reading.h"
@@ -44,6 +46,24 @@ std::string trigger_text(const Design& design, const Handler& handler) {
     return fmt::format(
         "on {}{}{}", poll.where.empty() ? "" : poll.where + " ", poll.table,
         poll.older_than == Duration{} ? "" : " older than " + json::duration_text(poll.older_than));
+}
+
+/// Whether the step makes an effect without which the promise breaks.
+bool is_needed(const Step& step, const Promise& promise, const Design& design) {
+    using enum Promise::Kind;
+    const bool is_relation = promise.kind == only_if || promise.kind == only_after;
+    // A compensation can keep these two promises as well.
+    const bool undoes = step.verb == Verb::call
+                            ? design.services[step.target].undoes == promise.effect.name
+                            : step.undoes && step.name == promise.effect.name;
+    if (undoes) return promise.kind == only_if || promise.kind == never_with;
+    const Effect& effect = is_relation ? promise.other : promise.effect;
+    if (step.name != effect.name || step.verb == Verb::remove) return false;
+    if (promise.kind == at_most_once || promise.kind == never_with) return false;
+    if (!is_write(step)) return step.verb == Verb::call;
+    if (promise.kind == ends_as) return std::ranges::count(promise.statuses, step.status) > 0;
+    if (!effect.status.empty()) return step.status == effect.status;
+    return step.verb == Verb::insert || design.tables[step.target].is_keyed;
 }
 
 class ListingWriter {
@@ -90,6 +110,9 @@ private:
                              .options = options_of(step, written),
                              .request = performed_operation(step, design_.broker.kind),
                              .depth = depth});
+            for (const Promise& promise : design_.promises)
+                if (is_needed(step, promise, design_))
+                    design_.lines[*step.line].needed_by.push_back(promise.name);
             for_each_branch(design_, step, [&](const std::string& key, Steps& branch) {
                 add_branch(key, branch, written, path, depth);
             });

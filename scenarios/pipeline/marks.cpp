@@ -36,6 +36,14 @@ Interpreter::Outcome Interpreter::run_mark(const Step& step, std::uint32_t child
         if (!answer.value()) {
             system_.held_marks.insert(std::move(released));
             note_finding(step.checks_owner ? "finds no mark of its own" : "finds no mark");
+        } else if (model::Recording::Remark* const remark = system_.last_remark(message_)) {
+            note_result(step, "deletes the mark");
+            const sim::Step* const set =
+                released ? system_.backstage().annotated()->find(released.mapped()) : nullptr;
+            if (set != nullptr && set->subject != message_) {
+                remark->depends_on = set->number;
+                remark->text = " of " + system_.name_of(set->subject);
+            }
         }
         return {};
     }
@@ -43,27 +51,31 @@ Interpreter::Outcome Interpreter::run_mark(const Step& step, std::uint32_t child
         note_new_mark(step, key);
         return {};
     }
-    if (step.is_for_session) {
-        const auto held = system_.held_marks.find(key);
-        note_finding("finds that the mark of its session is set already",
-                     held == system_.held_marks.end() ? sim::no_step : held->second);
-    } else {
+    if (step.is_for_session)
+        note_finding("finds that the mark of its session is set already");
+    else
         note_duplicate(step);
-    }
+    if (const auto held = system_.held_marks.find(key); held != system_.held_marks.end())
+        system_.last_remark(message_)->depends_on = held->second;
     return {.branch = &step.if_exists};
 }
 
 void Interpreter::note_new_mark(const Step& step, const std::string& key) {
     if (system_.backstage().annotated() == nullptr) return;
     const sim::StepNumber reply = system_.world().recorder().last_about(message_).number;
-    const bool was_free = system_.held_marks.insert_or_assign(key, reply).second;
-    if (step.is_for_session) system_.last_remark(message_)->finding = "sets the mark";
-    if (step.is_for_session && !was_free)
-        note_finding("sets the mark, because the earlier one has expired or was lost");
-    else if (!was_free)
-        system_.remark(
-            message_,
-            [&] { return "; the earlier mark " + step.name + " has expired or was lost"; }, true);
+    const auto earlier = system_.held_marks.find(key);
+    if (earlier != system_.held_marks.end()) {
+        const sim::Instant set_at = system_.backstage().annotated()->find(earlier->second)->at;
+        note_finding(system_.world().now() - set_at >= step.after
+                         ? "sets the mark, because the earlier one has expired"
+                         : "sets the mark, because the earlier one is gone",
+                     earlier->second);
+    } else if (step.is_for_session) {
+        note_finding("sets the mark");
+    } else {
+        note_result(step, "sets the mark");
+    }
+    system_.held_marks.insert_or_assign(key, reply);
 }
 
 }  // namespace redeliver::pipeline

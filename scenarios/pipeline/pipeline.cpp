@@ -24,7 +24,8 @@ struct Accepted {
 };
 struct NotAccepted {
     static constexpr std::string_view timeline_words = "gives up";
-    static constexpr std::string_view sentence = "the user gives up on {message}";
+    static constexpr std::string_view sentence =
+        "the user gives up on {message}, which was never accepted";
 };
 struct CallFailed {
     static constexpr std::string_view timeline_words = "fails the call";
@@ -200,13 +201,25 @@ Answer Pipeline::carry_out(const Service& service, RunningService& running,
         seen->second = elapsed();
     }
     backstage().store(running.effect, message, {}, nullptr);
-    if (request.child > 0)
-        remark(message, [&] { return fmt::format(" (child={})", request.child); });
-    if (has_forgotten)
-        remark(
-            message, [] { return "; its idempotency key has expired"; }, true);
+    if (backstage().annotated() != nullptr) remark_on_call(service, request, has_forgotten);
     history.on_call(service, request.child, {world().recorder().last(), world().now(), message});
     return Answer::ok;
+}
+
+void Pipeline::remark_on_call(const Service& service, const Request& request,
+                              bool has_key_expired) {
+    std::string& text = last_remark(request.message)->text;
+    if (request.child > 0) text += fmt::format(" (child={})", request.child);
+    if (!service.undoes.empty()) text += ", which takes back a call to " + service.undoes;
+    if (calls_.emplace(&service, Item{request.message, request.child}).second) return;
+    text += " again, because ";
+    if (has_key_expired)
+        text += "its idempotency key has expired";
+    else if (!service.honours_keys)
+        text += "it does not support idempotency keys";
+    else
+        text += request.key == 0 ? "the call has no idempotency key"
+                                 : "it has not seen this idempotency key before";
 }
 
 void Pipeline::add_service(const Service& service) {
@@ -397,6 +410,9 @@ void Pipeline::run_user(MessageId message) {
             not_accepted_.add();
             return record(message, NotAccepted{});
         }
+        if (answer == Answer::failed && backstage().annotated() != nullptr)
+            last_remark(message)->sentence = "the user gets an error for " + name_of(message);
+        remark(message, [] { return "; the user will try again"; });
         backstage().retry_loops().count_delivery(message, world().now());
         sleep_for(1s);
     }

@@ -50,11 +50,10 @@ public:
     /// Adds to the sentence of the last step about the message. `text` is called only if the trial
     /// is recorded.
     template <class Text>
-    void remark(MessageId message, const Text& text, bool is_trouble = false) {
+    void remark(MessageId message, const Text& text) {
         model::Recording::Remark* const added = last_remark(message);
         if (added == nullptr) return;
         if (const std::string more = text(); !added->text.ends_with(more)) added->text += more;
-        added->is_trouble |= is_trouble;
     }
     /// The remark on the last step about the message. Null unless the trial is recorded.
     model::Recording::Remark* last_remark(MessageId message) {
@@ -74,9 +73,8 @@ public:
     PinnedSteps pinned_steps{design, backstage()};
     FailedSends failed_sends{world()};
     History history{design, backstage()};
-    // For remarks, so both stay empty unless the trial is recorded.
-    std::set<std::tuple<const Handler*, Item, std::int64_t>> polled_rows;
-    /// By key, the reply that told a handler that it has set the mark.
+    /// By key, the reply that told a handler that it has set the mark. It stays empty unless the
+    /// trial is recorded.
     std::map<std::string, sim::StepNumber> held_marks;
     // Only the servers that the design needs exist.
     std::unique_ptr<Redis> redis;
@@ -102,6 +100,7 @@ private:
     void load_keyed_rows();
     void add_service(const Service& service);
     Answer carry_out(const Service& service, RunningService& running, const Request& request);
+    void remark_on_call(const Service& service, const Request& request, bool has_key_expired);
     void add_handler(std::size_t index);
     void add_promises();
     /// Tells the referee and the fault planner how long the design can wait.
@@ -131,6 +130,8 @@ private:
     /// By group, or by handler if it has none, and by child.
     std::map<std::pair<std::string_view, std::uint32_t>, properties::MessageTable<Work>> work_;
     std::set<MessageId> worked_twice_;
+    /// The calls that each service has carried out. It stays empty unless the trial is recorded.
+    std::set<std::pair<const Service*, Item>> calls_;
     std::uint64_t last_key_ = 1;
     const Counter accepted_ = total("accepted");
     const Counter not_accepted_ = total("not_accepted");

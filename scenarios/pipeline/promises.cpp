@@ -85,7 +85,7 @@ std::string end_sentence(const Promise& promise, const Design& design) {
     case never_with:
         return fmt::format("No message has both {} and {} in the end.", own, with_article(other));
     case ends_as:
-        return fmt::format("The row in {} of every accepted message ends as {}.", name,
+        return fmt::format("The row in {} of every accepted or published message ends as {}.", name,
                            fmt::join(promise.statuses, " or "));
     case newest_wins:
         return fmt::format(

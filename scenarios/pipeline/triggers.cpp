@@ -1,12 +1,14 @@
 // The loops that bring messages to a handler: from users, from a queue, or from a table.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
 #include "scenarios/pipeline/interpreter.h"
+#include "sim/words.h"
 
 namespace redeliver::pipeline {
 
@@ -88,9 +90,8 @@ private:
                                  interpreter_.handle(batch_[position_], *this) == Result::done ||
                                  !handler_.gives_rest_back;
             if (recording != nullptr && position_ > 0 && system_.elapsed() > deadline)
-                recording->remarks[deliveries[position_]] = {
-                    fmt::format("; it is number {} in a batch of {}", position_ + 1, batch_.size()),
-                    true};
+                recording->remarks[deliveries[position_]].text =
+                    fmt::format("; it is number {} in a batch of {}", position_ + 1, batch_.size());
             const bool is_deferred = !deferred_.empty() && deferred_.back() == position_;
             if (handler_.fails_whole_batch && !is_deferred) return fail_batch();
             if (handler_.fails_whole_batch) continue;
@@ -109,16 +110,15 @@ private:
     void fail_batch() {
         if (position_ > 0) system_.cover(handler_.whole_batch_point);
         const MessageId culprit = batch_[position_].message;
+        const sim::StepNumber failure = system_.world().recorder().last_about(culprit).number;
         for (const Item& item : batch_) {
             if (item.message == culprit) continue;
             system_.record(item.message, BatchFailed{});
-            system_.remark(
-                item.message,
-                [&] {
-                    return ", because " + system_.name_of(culprit) +
-                           " has failed in the same batch";
-                },
-                true);
+            if (model::Recording::Remark* const remark = system_.last_remark(item.message)) {
+                remark->text =
+                    ", because " + system_.name_of(culprit) + " has failed in the same batch";
+                remark->depends_on = failure;
+            }
         }
         deferred_.clear();
         is_held_.clear();
@@ -178,6 +178,21 @@ private:
     own::WaitingLine has_batch_;
 };
 
+/// Describes the poll whose reply has just arrived in the words of the story, and not in SQL.
+void remark_on_poll(Pipeline& system, const Poll& poll, const SqlAnswer& answer) {
+    std::vector<std::string> found;
+    for (const std::vector<SqlValue>& fields : answer.rows) {
+        found.emplace_back(fields[0].text());
+        if (fields.size() > 2) found.back() += fmt::format(" (child={})", fields[2].integer());
+    }
+    system.backstage().annotated()->remarks[system.world().cause()].sentence = fmt::format(
+        "{} polls {}{}{}, and finds {}", sim::Process::current()->name(), poll.table,
+        poll.where.empty() ? "" : " for status " + poll.where,
+        poll.older_than == 0s ? "" : " (older than " + sim::length(poll.older_than) + ")",
+        found.empty() ? "no row"
+                      : fmt::to_string(fmt::join(found, found.size() == 2 ? " and " : ", ")));
+}
+
 void poll_table(Pipeline& system, const Handler& handler,
                 const std::shared_ptr<SharedMemory>& shared) {
     const Poll& poll = handler.poll;
@@ -191,6 +206,8 @@ void poll_table(Pipeline& system, const Handler& handler,
         const Duration latest = System::now() - sim::wall_start - poll.older_than;
         const auto found = interpreter.database().query(poll.select, {latest.count()});
         const std::size_t rows = found.arrived() && found->ok() ? found->rows.size() : 0;
+        if (system.backstage().annotated() != nullptr && found.arrived() && found->ok())
+            remark_on_poll(system, poll, found.value());
         bool has_more = removes_rows && rows == handler.batch;
         ++shared->busy_threads;
         for (std::size_t row = 0; row < rows && !shared->is_stopping; ++row) {
@@ -289,6 +306,12 @@ void run_handler(Pipeline& system, std::size_t index, std::uint32_t number) {
     while (system.elapsed() < deadline &&
            (must_leave ? shared->stopped_threads < handler.concurrency : shared->busy_threads > 0))
         System::sleep_for(10ms);
+    if (model::Recording* const recording = system.backstage().annotated())
+        recording->remarks[system.world().recorder().last() + 1].sentence =
+            fmt::format("the operator stops {}{}", sim::Process::current()->name(),
+                        shared->busy_threads > 0
+                            ? ", which has not finished within " + sim::length(grace_period)
+                            : "");
     sim::Process::current()->die({.restart_after = shift.down});
 }
 

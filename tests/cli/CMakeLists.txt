@@ -15,10 +15,12 @@ add_layer_tests(cli
         workers_test.cpp
     SIMULATOR
         claims_test.cpp
+        explanations_test.cpp
         key_order_test.cpp
         numbers_test.cpp
         output_test.cpp
         own_check_test.cpp
+        own_explanation_test.cpp
         own_fixes_test.cpp
         own_program_test.cpp
         own_sweep_test.cpp

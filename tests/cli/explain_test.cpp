@@ -119,24 +119,26 @@ std::set<std::uint64_t> ancestors(const Json& trial, std::vector<Json> next) {
     return met;
 }
 
-TEST_P(ExplainedBy, ThreeToSevenSentencesAboutWhatTheBreachGoesBackTo) {
+TEST_P(ExplainedBy, AShortChainAboutWhatTheBreachGoesBackTo) {
     const Json trial = carried_out(document()["shrunk"]["command"]);
-    const std::string evidence = document()["promise"]["evidence"];
-    // From the breach, from what the needed faults did, and from other runs that it is about.
+    const std::string subject = document()["promise"]["subject"];
+    // From the breach, from what the needed faults did, and from the other runs that shrinking has
+    // left.
     std::vector<Json> from = {document()["sentences"].back()["step"]};
     for (const Json& sentence : document()["sentences"]) {
         const std::string text = sentence["text"];
         const bool is_effect = text.find("fault ") != std::string::npos;
         bool is_of_another_run = false;
         for (const Json& step : trial["steps"])
-            if (step["number"] == sentence["step"])
-                is_of_another_run = evidence.find(step.value("subject", "-")) != std::string::npos;
+            if (const std::string run = step.value("subject", "");
+                step["number"] == sentence["step"])
+                is_of_another_run = run.starts_with("run-") && run != subject;
         if (is_effect || is_of_another_run) from.push_back(sentence["step"]);
     }
     const std::set<std::uint64_t> allowed = ancestors(trial, from);
 
     EXPECT_GE(document()["sentences"].size(), 3u);
-    EXPECT_LE(document()["sentences"].size(), 7u);
+    EXPECT_LE(document()["sentences"].size(), 16u);
     for (const Json& sentence : document()["sentences"])
         EXPECT_TRUE(allowed.contains(sentence["step"].get<std::uint64_t>())) << sentence;
     EXPECT_THAT(std::string(document()["sentences"].back()["text"]),

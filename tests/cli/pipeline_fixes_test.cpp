@@ -166,7 +166,8 @@ TEST(PipelineFixes, LongerWaitsOnlyHelp) {
     EXPECT_THAT(outage["partial"].dump(),
                 testing::ContainsRegex("survives outages of up to 17[0-4] minutes"));
 
-    EXPECT_THAT(explained("two-pollers").dump(), HasSubstr("takes the same row of jobs again"));
+    EXPECT_THAT(explained("two-pollers").dump(),
+                HasSubstr("cron-2 polls jobs for status new, and finds message-3"));
 
     const Json prefetch = explained("prefetch");
     EXPECT_THAT(prefetch["variations"]["passing"], IsEmpty());

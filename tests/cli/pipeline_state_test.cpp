@@ -156,7 +156,7 @@ TEST(PipelineState, ExploreFindsARaceWithoutAFaultAndShowsBothMessages) {
                               R"({"workload": {"runs": 2, "sessions": 50, "span": "1m"}})");
     EXPECT_THAT(broken(story), IsEmpty());
     const std::string out = command(story, {"explore", "--only", "lose_request"}).out;
-    for (const char* const text : {"reads, for message-1,", "reads, for message-2,",
+    for (const char* const text : {"'read k' for message-1", "'read k' for message-2",
                                    "no fault: the system", "in one statement; and in w, add an"})
         EXPECT_THAT(out, HasSubstr(text));
 }

@@ -57,7 +57,7 @@ TEST(Run, EndsWith1AndSaysWhyWhenARepairIsTurnedBack) {
               HasSubstr("FAIL  ack-after-work  seed 1  (broke in 2 of 2 seeds)  shrunk 3 → "
                         "1 message\n"),
               HasSubstr("promise: exactly_one_reply\n      whole trial: 3 messages, 1 lost"),
-              HasSubstr("\n      why "), HasSubstr("crashes while it deals with run-2"),
+              HasSubstr("\n      why "), HasSubstr("crashes while it handles run-2"),
               HasSubstr("same seed   redeliver replay ack-after-work --seed 1 --set "
                         "worker.acknowledge=before_work\n"),
               HasSubstr("passes      set worker.acknowledge=after_work and republisher"),

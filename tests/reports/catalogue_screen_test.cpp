@@ -20,7 +20,8 @@ TEST(CatalogueScreen, ShowsAHeadlinePromiseThatOnlyAnotherCrashBreaks) {
     const std::string text =
         headline_promises(story, run_story(story, {.seeds = 2}),
                           scenarios::explore(story, *strategy, {}), {.width = 40});
-    EXPECT_THAT(text, ContainsRegex("No run is lost +held 2/2 +FAIL: broke [0-9]+/[0-9]+\n"));
+    EXPECT_THAT(text,
+                ContainsRegex("No accepted run is lost +held 2/2 +FAIL: broke [0-9]+/[0-9]+\n"));
     EXPECT_THAT(text, ContainsRegex("consumer group +broke 2/2 +broke [0-9]+/[0-9]+\n"));
 }
 

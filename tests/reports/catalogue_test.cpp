@@ -8,6 +8,7 @@
 
 #include "explore/search/campaign.h"
 #include "explore/trial/trial.h"
+#include "reports/steps/step_causes.h"
 #include "reports/steps/why.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/story/system_kind.h"
@@ -30,9 +31,9 @@ TEST_P(Catalogue, LeadsFromEveryViolationBackToAFaultOrADecision) {
             if (verdict.holds != properties::Holds::violated) continue;
             EXPECT_NE(root_of(*result.recording, verdict), sim::no_step)
                 << promise << ", seed " << seed << ", step " << verdict.step;
-            const auto told = why(*result.recording, verdict);
-            EXPECT_GE(told.size(), fewest_reasons) << promise << ", seed " << seed;
-            EXPECT_LE(told.size(), most_reasons) << promise << ", seed " << seed;
+            const auto chain = why(*result.recording, {promise, verdict});
+            EXPECT_GE(chain.size(), 2u) << promise << ", seed " << seed;
+            EXPECT_LE(chain.size(), 2 * preferred_chain_length) << promise << ", seed " << seed;
         }
     }
 }

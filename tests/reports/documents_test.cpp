@@ -36,7 +36,8 @@ scenarios::StoryResult story_result() {
 }
 
 std::string document_of(const scenarios::StoryResult& result) {
-    const scenarios::Scenario story;
+    scenarios::Scenario story;
+    story.name = result.name;
     const Finding finding{.seed = 3,
                           .objections = {{.expectation = "no_run_lost holds",
                                           .sentence = result.name + " lost run-2",
@@ -105,7 +106,7 @@ TEST(ReplayDocument, HoldsEveryStepWithItsEdgesAndWords) {
     EXPECT_EQ(document["faults"][0]["fired"], true);
     EXPECT_EQ(document["totals"]["executions"], 2);
     EXPECT_EQ(document["verdicts"][0]["step"], 15);
-    EXPECT_EQ(document["verdicts"][0]["why"], Json::array({5, 6, 7, 8, 10, 14, 15}));
+    EXPECT_EQ(document["verdicts"][0]["why"], Json::array({2, 3, 5, 8, 10, 14, 15}));
     ASSERT_EQ(document["steps"].size(), 20u);
     const Json& claim = document["steps"][13];
     EXPECT_EQ(claim["kind"], "Claimed");

@@ -14,6 +14,7 @@
 #include "explore/explain/explain.h"
 #include "explore/search/campaign.h"
 #include "explore/shrink/shrink.h"
+#include "reports/steps/step_causes.h"
 #include "reports/steps/why.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/format/codec.h"
@@ -79,8 +80,8 @@ void expect_an_account(const Told& story) {
         EXPECT_TRUE(story.explanation.faults[fault].need == FaultNeed::Need::not_needed ||
                     is_named(fault, story.sentences))
             << "fault " << fault + 1;
-    EXPECT_GE(story.sentences.size(), fewest_reasons);
-    EXPECT_LE(story.sentences.size(), most_reasons);
+    EXPECT_GE(story.sentences.size(), 3u);
+    EXPECT_LE(story.sentences.size(), 2 * preferred_chain_length);
     EXPECT_TRUE(std::ranges::is_sorted(story.sentences, {}, &Sentence::at));
     EXPECT_THAT(story.sentences.back().text,
                 AllOf(HasSubstr(story.shrunk.breakage.promise), HasSubstr(story.subject)));
@@ -169,10 +170,10 @@ TEST(Why, TellsOfAFaultThatNoEdgeLeadsTo) {
     const auto fired = add(r, 40s, worker_2, sim::Subject::none, sim::FaultFired{.fault = 1});
     const auto crash = add(r, 40s, worker_2, subject_of(worker_2),
                            sim::Crashed{.of = sim::CrashOf::process}, {.cause = fired});
-    const properties::Verdict verdict = broken_at_second_work().verdict;
+    const auto is_crash = Field(&ChainLink::step, crash);
 
-    EXPECT_THAT(why(r, verdict, {.faults = {1}}), Contains(crash));
-    EXPECT_THAT(why(r, verdict, {.faults = {}}), Not(Contains(crash)));
+    EXPECT_THAT(why(r, broken_at_second_work(), {.faults = std::vector{1u}}), Contains(is_crash));
+    EXPECT_THAT(why(r, broken_at_second_work()), Not(Contains(is_crash)));
     EXPECT_EQ(first_effect(r, 1), crash);
     EXPECT_EQ(first_effect(r, 2), sim::no_step);
 }

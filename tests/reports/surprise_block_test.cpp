@@ -51,8 +51,8 @@ TEST_F(SurpriseBlock, TellsABrokenPromiseInADozenLines) {
     EXPECT_THAT(text, HasSubstr("FAIL  strict  seed 7  (broke in 12 of 200 seeds)\n"
                                 "      run-6 is worked on a second time                         "
                                 "       promise: work_is_executed_once\n"));
-    EXPECT_THAT(text, HasSubstr("      why  0.992s  worker-1    XREADGROUP    run-6  …990-0"));
-    EXPECT_THAT(text, HasSubstr("✂ crash         run-6  before its XACK was sent, fault 1\n"));
+    EXPECT_THAT(text, HasSubstr("      why 0.985s   run-6 is accepted"));
+    EXPECT_THAT(text, HasSubstr("run-6, before its XACK was sent (fault 1).\n"));
     EXPECT_THAT(text, HasSubstr("      same trial  redeliver replay out/strict/7/case.json\n"
                                 "      same seed   redeliver replay strict --seed 7\n"));
     EXPECT_LE(std::ranges::count(text, '\n'), 12);

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "reports/steps/step_causes.h"
 #include "tests/reports/crash_story.h"
 
 namespace redeliver::reports {
@@ -13,10 +14,35 @@ using testing::Contains;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-TEST(Why, LeadsFromTheBreachBackToTheCrash) {
-    // Worked and stored (6, 8), crashed (10), claimed (14), worked again (15).
-    EXPECT_THAT(why(crash_story(), broken_at_second_work().verdict),
-                ElementsAre(5, 6, 7, 8, 10, 14, 15));
+std::vector<sim::StepNumber> steps_of(const scenarios::Recording& recording,
+                                      const properties::Verdict& verdict) {
+    std::vector<sim::StepNumber> steps;
+    for (const ChainLink& link : why(recording, {"promise", verdict})) steps.push_back(link.step);
+    return steps;
+}
+
+TEST(Why, HasWhatThePromiseCountedAndLeadsBackToTheCrash) {
+    scenarios::Recording r = crash_story();
+    // Accepted and published (2, 3), delivered (5), stored (8), crashed (10), claimed (14), and
+    // worked on again (15).
+    EXPECT_THAT(steps_of(r, broken_at_second_work().verdict), ElementsAre(2, 3, 5, 8, 10, 14, 15));
+    r.counted["promise"].kinds = sim::kinds_of<model::WorkStarted>;
+    EXPECT_THAT(steps_of(r, broken_at_second_work().verdict),
+                ElementsAre(2, 3, 5, 6, 8, 10, 14, 15));
+}
+
+TEST(Why, FoldsThreeRepeatsIntoOneLineButNotTheViolation) {
+    scenarios::Recording r = empty_recording();
+    r.counted["promise"].kinds = sim::kinds_of<model::WorkStarted>;
+    for (std::uint32_t execution = 1; execution <= 4; ++execution)
+        add(r, execution * 1s, execution == 2 ? worker_2 : worker_1, model::run_of(1),
+            model::WorkStarted{.consumer = worker_1_name, .execution = execution});
+    const auto chain =
+        why(r, {"promise",
+                {.holds = properties::Holds::violated, .step = 4, .subject = model::run_of(1)}});
+    ASSERT_EQ(chain.size(), 2u);
+    EXPECT_THAT(chain[0].repeats, ElementsAre(2, 3));
+    EXPECT_EQ(chain[1].step, 4u);
 }
 
 TEST(Why, NamesTheFaultAsTheRoot) {
@@ -24,14 +50,14 @@ TEST(Why, NamesTheFaultAsTheRoot) {
 }
 
 TEST(Why, IsEmptyForAPromiseThatHolds) {
-    EXPECT_THAT(why(crash_story(), {.holds = properties::Holds::holds}), IsEmpty());
+    EXPECT_THAT(steps_of(crash_story(), {.holds = properties::Holds::holds}), IsEmpty());
 }
 
 TEST(Why, IsEmptyWhenNoStepIsNamed) {
-    EXPECT_THAT(why(crash_story(), {.holds = properties::Holds::violated}), IsEmpty());
+    EXPECT_THAT(steps_of(crash_story(), {.holds = properties::Holds::violated}), IsEmpty());
 }
 
-TEST(Why, TellsTheDecisionAndTheEndOfWhatIsStillOwed) {
+TEST(Why, HasTheDecisionAndTheLastAttemptOfWhatIsStillOwed) {
     using namespace model;
     scenarios::Recording r = empty_recording();
     const auto run = run_of(1);
@@ -59,7 +85,7 @@ TEST(Why, TellsTheDecisionAndTheEndOfWhatIsStillOwed) {
                                    .at = sim::at(2s),
                                    .subject = run,
                                    .evidence = "is neither done nor failed"};
-    EXPECT_THAT(why(r, owed), ElementsAre(1, 2, 3, 5, 7));
+    EXPECT_THAT(steps_of(r, owed), ElementsAre(1, 2, 3, 5));
     EXPECT_EQ(root_of(r, owed), 4u);
 }
 
@@ -74,7 +100,8 @@ TEST(Why, StaysWithTheMessageThatTheBreachIsAbout) {
                                       .step = again,
                                       .at = sim::at(31009ms),
                                       .subject = model::run_of(7)};
-    EXPECT_THAT(why(r, verdict), ElementsAre(other, again));
+    r.counted["promise"].kinds = sim::kinds_of<model::WorkStarted>;
+    EXPECT_THAT(steps_of(r, verdict), ElementsAre(other, again));
 }
 
 }  // namespace why_test

@@ -135,7 +135,7 @@ class Promises(ShopTest):
         self.assertIn("which was sent later", self.replay(1, "scripted", "does=swap"))
 
     def test_an_acknowledged_message_is_owed(self) -> None:
-        self.assertIn("order-2 was accepted and has no Charged", self.replay(1, "shop", "acks=0"))
+        self.assertIn("order-2 was reported as sent and has no Charged", self.replay(1, "shop", "acks=0"))
 
     def test_only_the_last_copy_must_not_be_settled_early(self) -> None:
         self.replay(0, "scripted", "does=forward")

@@ -1,0 +1,34 @@
+#pragma once
+
+#include <map>
+#include <set>
+#include <vector>
+
+#include "model/recording.h"
+#include "properties/checking/verdict.h"
+
+/// Which messages an explanation is about, besides the one that breaks the promise.
+namespace redeliver::reports {
+
+/// For each crash, the messages that its process was working on or had not yet acknowledged.
+using HeldMessages = std::map<sim::StepNumber, std::set<sim::Subject>>;
+HeldMessages held_at_crashes(const model::Recording& recording);
+
+struct InvolvedMessages {
+    /// The message of the verdict, and those that its evidence names.
+    std::set<sim::Subject> main;
+    /// Those too, and the few on which their steps depend.
+    std::set<sim::Subject> all;
+};
+
+/// Only steps up to `horizon` count. `needed` are the messages that shrinking could not remove.
+InvolvedMessages involved_messages(const model::Recording& recording,
+                                   const properties::Verdict& verdict, sim::StepNumber horizon,
+                                   const std::set<sim::Subject>& needed);
+
+/// The polls of a table that have missed a row which this message has left there for good. They
+/// should have led to its effect.
+std::vector<sim::StepNumber> polls_that_miss(const model::Recording& recording,
+                                             sim::Subject message);
+
+}  // namespace redeliver::reports

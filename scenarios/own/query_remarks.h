@@ -1,0 +1,22 @@
+#pragma once
+
+#include <span>
+#include <string_view>
+
+#include "scenarios/own/database.h"
+#include "scenarios/own/database_server.h"
+
+/// What explanations say of a SQL statement that commits no row, and so has no step of its own.
+namespace redeliver::own {
+
+struct SentQuery {
+    std::string_view sql;
+    std::span<const SqlValue> parameters;
+    const Query& query;
+    bool is_in_transaction = false;
+};
+
+/// Describes the reply that the current process has just received. The trial must be recorded.
+void remark_on_query(const DatabaseServer& server, const SentQuery& sent, const SqlAnswer& answer);
+
+}  // namespace redeliver::own
