@@ -167,9 +167,8 @@ Told Findings::tell(const Selected& story, const scenarios::StoryResult& result,
         told.findings.push_back(std::move(rendered.finding));
     }
     if (blocks > most_blocks)
-        told.text +=
-            fmt::format("      and {} of {}; --json lists all\n\n",
-                        reports::counted(blocks - most_blocks, "more seed"), story.scenario.name);
+        told.text += fmt::format("      and {} of {}; --json lists all\n\n",
+                                 reports::counted(blocks - most_blocks, "more seed"), story.folder);
     return told;
 }
 

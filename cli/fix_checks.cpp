@@ -12,6 +12,7 @@
 #include "cli/repaired_files.h"
 #include "explore/explain/fix_order.h"
 #include "explore/search/exploration_judgement.h"
+#include "reports/campaign/exploration.h"
 #include "reports/campaign/surprise_block.h"
 #include "reports/text/words.h"
 #include "scenarios/catalog/catalog.h"
@@ -114,6 +115,10 @@ void run_exploration(const ExploreOptions& options, const Selected& story, FixCh
             (problem.outcome == scenarios::Conclusion::wrong &&
              expected_of(story.scenario, problem.promise) == scenarios::Expected::holds))
             check.remains.push_back(problem.sentence);
+    // Without its faults, a remaining violation would read as if the fix had failed.
+    if (const std::string kinds = reports::breaking_kinds(result);
+        !kinds.empty() && !check.remains.empty())
+        check.remains.push_back("the faults that still break a promise are " + kinds);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <array>
 #include <functional>
 #include <map>
+#include <ranges>
 #include <tuple>
 #include <utility>
 
@@ -43,7 +44,7 @@ std::int64_t rounded(std::int64_t amount) {
 struct Kept {
     Variation::Faults faults;
     std::vector<std::string> also_breaks;
-    bool leaves_a_violation = false;
+    std::size_t violations_left = 0;
 };
 
 /// Of amounts, how long somebody waits comes before how much there is of something.
@@ -169,23 +170,7 @@ private:
             if (!helps[each]) helps[each] = !has_enough && helps_the_story(prover, found[each]);
             return *helps[each];
         };
-        // An amount is listed before a default, but takes several times as many trials to check.
-        const Variation* fix = nullptr;
-        std::vector<std::pair<std::size_t, Counterexample>> incomplete;
-        for (std::size_t each = 0; each < found.size() && fix == nullptr; ++each) {
-            const Variation::Origin origin = found[each].origin;
-            const bool is_likely =
-                origin == Variation::Origin::repair || origin == Variation::Origin::usual;
-            if (!is_likely || !check(each)) continue;
-            if (found[each].is_fix()) fix = &found[each];
-            if (prover.counterexample()) incomplete.emplace_back(each, *prover.counterexample());
-        }
-        // A second setting is worth its trials only if no likely one is enough alone.
-        for (const auto& [each, rest] : incomplete) {
-            const bool repairs_more =
-                fix == nullptr || (fix->leaves_a_violation && !found[each].leaves_a_violation);
-            if (repairs_more && explanation_.passing.empty()) complete(prover, found[each], rest);
-        }
+        check_likely_values(prover, found, check);
         for (std::size_t each = 0; each < found.size(); ++each)
             if (explanation_.passing.size() < most_ways_out && check(each))
                 suggest(std::move(found[each]));
@@ -203,6 +188,35 @@ private:
             std::ranges::none_of(explanation_.suggestions(),
                                  [](const Variation& each) { return each.proof.is_finished; }))
             explanation_.extent = Explanation::Extent::budget_ended;
+    }
+
+    /// Checks the story's own repair and the default values first, because an amount takes several
+    /// times as many trials. One that only helps gets a second setting, unless another one is
+    /// enough alone and leaves no more promises broken.
+    void check_likely_values(Prover& prover, std::vector<Variation>& found,
+                             const std::function<bool(std::size_t)>& check) {
+        const auto is_likely = [](const Variation& each) {
+            return each.origin == Variation::Origin::repair ||
+                   each.origin == Variation::Origin::usual;
+        };
+        const Variation* fix = nullptr;
+        std::vector<std::pair<const Variation*, Counterexample>> incomplete;
+        for (std::size_t each = 0; each < found.size() && fix == nullptr; ++each) {
+            const Variation& value = found[each];
+            if (!is_likely(value) || !check(each)) continue;
+            if (value.is_fix()) fix = &value;
+            if (!prover.counterexample()) continue;
+            incomplete.emplace_back(&value, *prover.counterexample());
+            const bool has_rival = std::ranges::any_of(
+                found | std::views::drop(each + 1), [&](const Variation& other) {
+                    return is_likely(other) && other.violations_left <= value.violations_left;
+                });
+            if (!has_rival) break;
+        }
+        for (const auto& [value, rest] : incomplete)
+            if (explanation_.passing.empty() &&
+                (fix == nullptr || value->violations_left < fix->violations_left))
+                complete(prover, *value, rest);
     }
 
     /// Whether the last fix adds work on a poison message, and this is another value of its
@@ -253,7 +267,7 @@ private:
         auto fix = complete_fix(prover, whole_story_, value, rest, others);
         const auto how = fix ? helps_the_case(fix->setting) : std::nullopt;
         if (!how) return;
-        fix->leaves_a_violation = how->leaves_a_violation;
+        fix->violations_left = how->violations_left;
         suggest(*std::move(fix));
     }
 
@@ -377,7 +391,7 @@ private:
             if (verdict_of(*before_, each.name).holds != Holds::violated)
                 how.also_breaks.emplace_back(each.name);
             else if (needs_repair_too(whole_story_, breakage_.promise, each.name))
-                how.leaves_a_violation = true;
+                ++how.violations_left;
         }
         return how;
     }
@@ -391,7 +405,7 @@ private:
     void keep(Variation variation, const Kept& how) {
         variation.faults = how.faults;
         variation.also_breaks = how.also_breaks;
-        variation.leaves_a_violation = how.leaves_a_violation;
+        variation.violations_left = how.violations_left;
         // The repair of the story may be an amount, or the usual value.
         if (std::ranges::count(explanation_.passing, variation.setting, &Variation::setting) == 0)
             explanation_.passing.push_back(std::move(variation));

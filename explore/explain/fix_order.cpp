@@ -14,7 +14,7 @@ namespace {
 auto rank_of(const Variation& fix) {
     const bool is_named = fix.origin == Variation::Origin::repair;
     // Of two republishers, only one multiplies the work on a poison message.
-    return std::tuple(fix.leaves_a_violation && !is_named, fix.parts, !is_named,
+    return std::tuple(is_named ? 0 : fix.violations_left, fix.parts, !is_named,
                       fix.price.after.poison_executions);
 }
 
@@ -22,6 +22,8 @@ auto rank_of(const Variation& fix) {
 
 bool needs_repair_too(const Scenario& story, std::string_view explained, std::string_view other) {
     const Expected expected = expected_of(story, other);
+    // A republisher makes up for an early acknowledgement, but only hides that mistake.
+    if (expected == Expected::nothing) return !is_a_cost(story, other);
     return expected == Expected::holds ||
            (expected == Expected::breaks && expected_of(story, explained) == Expected::breaks);
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <set>
 
 #include "explore/shrink/breakage.h"
 
@@ -10,6 +11,11 @@ namespace redeliver::scenarios {
 namespace {
 
 constexpr std::size_t most_listed = 3;
+
+bool drops_work(const Rejection& rejection) {
+    return rejection.stage == Rejection::Stage::healthy_work ||
+           rejection.stage == Rejection::Stage::half_done;
+}
 
 }  // namespace
 
@@ -50,6 +56,13 @@ std::vector<Rejection> Rejections::closest() const {
     std::vector<Rejection> all;
     for (const auto& [family, rejection] : by_family_)
         if (std::ranges::count(accepted_, family) == 0) all.push_back(rejection);
+    // A reader might copy a change that drops work, so it is not named.
+    std::set<std::string> harms;
+    for (Rejection& each : all)
+        if (drops_work(each)) each.change = "a change that keeps the promise by skipping a step";
+    std::erase_if(all, [&](const Rejection& each) {
+        return drops_work(each) && !harms.insert(each.reason).second;
+    });
     std::ranges::stable_sort(all, std::greater{}, &Rejection::stage);
     const auto does_nothing = [](const Rejection& each) {
         return each.stage == Rejection::Stage::no_effect;

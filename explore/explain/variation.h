@@ -87,8 +87,8 @@ struct Variation {
     Proof proof = {};
     /// How many values or named repairs it combines.
     std::size_t parts = 1;
-    /// With this value, the failing trial still breaks another promise that needs a repair.
-    bool leaves_a_violation = false;
+    /// How many other promises the failing trial still breaks with this value, and should not.
+    std::size_t violations_left = 0;
 
     // Only a Redesign has these.
     std::string says = {};

@@ -57,4 +57,7 @@ std::string exploration_page(const Explored& explored,
 std::string exploration_document(const Explored& explored,
                                  const std::vector<ReplayableBreach>& breaches);
 
+/// The kinds of single fault that broke a promise which should hold. Empty if pairs were tried.
+std::string breaking_kinds(const scenarios::Exploration& result);
+
 }  // namespace redeliver::reports

@@ -59,19 +59,6 @@ std::string singles_sentence(const Explored& explored) {
     return text;
 }
 
-/// The kinds of single fault that broke a promise which should hold.
-std::string breaking_kinds(const Exploration& result) {
-    // Pairs are counted under their second fault, which may do no harm alone.
-    if (result.scope.pairs_tried > 0) return {};
-    std::set<scenarios::FaultVariant> kinds;
-    for (const auto& [tried, tally] : result.tallies)
-        if (tally.broke > 0) kinds.insert(tried.variant);
-    std::string text;
-    for (const scenarios::FaultVariant kind : kinds)
-        text += fmt::format("{}{}", text.empty() ? "" : ", ", scenarios::info_of(kind).name);
-    return text;
-}
-
 std::string pairs_sentences(const Scope& scope) {
     return fmt::format(
         "{} were tried after {} first faults; {} first faults remain. Pruned: {} that changed "
@@ -334,6 +321,18 @@ std::vector<TitledTable> tables_of(const Exploration& result) {
     add_tallies("on the handler's step", Victim::handler_step, result, tables);
     if (auto hits = hits_table(result)) tables.push_back(*std::move(hits));
     return tables;
+}
+
+std::string breaking_kinds(const Exploration& result) {
+    // Pairs are counted under their second fault, which may do no harm alone.
+    if (result.scope.pairs_tried > 0) return {};
+    std::set<scenarios::FaultVariant> kinds;
+    for (const auto& [tried, tally] : result.tallies)
+        if (tally.broke > 0) kinds.insert(tried.variant);
+    std::string text;
+    for (const scenarios::FaultVariant kind : kinds)
+        text += fmt::format("{}{}", text.empty() ? "" : ", ", scenarios::info_of(kind).name);
+    return text;
 }
 
 }  // namespace redeliver::reports

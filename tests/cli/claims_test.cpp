@@ -217,8 +217,10 @@ TEST_F(Claims, AFixSaysWhatItsCheckWillStillFind) {
     EXPECT_EQ(check.exit_code, 1);
     std::smatch found;
     const std::string text = unwrapped(finished);
-    ASSERT_TRUE(std::regex_search(
-        text, found, std::regex("remains (dead_letters_are_deserved .*? trials) check")));
+    ASSERT_TRUE(
+        std::regex_search(text, found,
+                          std::regex("remains (dead_letters_are_deserved .*? trials) the faults "
+                                     "that still break a promise are [a-z_, ]+ check")));
     EXPECT_THAT(unwrapped(check), HasSubstr(found[1].str()));
 }
 

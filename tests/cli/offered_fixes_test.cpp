@@ -34,10 +34,9 @@ Json changes_of(std::vector<std::string> words) {
 TEST(OfferedFixes, AChangeThatIgnoresLaterMessagesIsRejected) {
     const Json changes = changes_of({"dropped-refresh.json"});
     EXPECT_THAT(changes["passing"], IsEmpty());
-    EXPECT_THAT(changes["partial"].dump(),
-                AllOf(HasSubstr("do 'unmark queued' first"), Not(HasSubstr("only from new"))));
-    EXPECT_THAT(changes["rejected"].dump(),
-                ContainsRegex("api sets stale only from new[^}]*it drops healthy work"));
+    EXPECT_THAT(changes["partial"].dump(), HasSubstr("do 'unmark queued' first"));
+    EXPECT_THAT(changes["rejected"].dump(), HasSubstr("it drops healthy work"));
+    EXPECT_THAT(changes.dump(), Not(HasSubstr("only from new")));
 }
 
 TEST(OfferedFixes, AChangeThatSkipsOnlyOneOfTwoUpdatesIsRejectedToo) {
@@ -62,12 +61,21 @@ TEST(OfferedFixes, EveryCommandSaysWhyThereIsNone) {
     for (const char* const command : {"run", "explain", "explore"}) {
         const std::string out = run_among_pipelines({command, "charge-then-stock.json"}).out;
         EXPECT_THAT(unwrapped(out),
-                    ContainsRegex("no fix [0-9]+ changes tried.* rejected [^;]*only if there is "
-                                  "enough[^;]*; but it drops healthy work: a message then has its "
+                    ContainsRegex("no fix [0-9]+ changes tried.* rejected [^;]*by skipping a "
+                                  "step; but it drops healthy work: a message then has its "
                                   "call to card"))
             << command;
         EXPECT_THAT(out, Not(HasSubstr("at least 1"))) << "no step to copy";
     }
+}
+
+TEST(OfferedFixes, ASmallerOneThatOnlyHidesTheMistakeDoesNotComeFirst) {
+    const TemporaryFolder folder;
+    const std::string story = folder.write("story.json", R"({"name": "swallow", "story": "It acks.",
+        "system": {"worker": {"on_failure": "acknowledge"}, "republisher": {"republish": "never"}},
+        "workload": {"flaky": 2}, "seeds": 3})");
+    EXPECT_THAT(run_program({.arguments = {"run", story}, .folder = folder.path()}).out,
+                HasSubstr("passes      set worker.on_failure=leave_pending and"));
 }
 
 TEST(OfferedFixes, TheSmallestComesFirstAndUndoesTheUsersSetting) {

@@ -29,6 +29,13 @@ TEST_F(UnlistedPromises, GetALineOfTheirOwnIfThePipelineDeclaresThem) {
     }
 }
 
+TEST_F(UnlistedPromises, AreInTheSummaryForCi) {
+    write("stories/twice.json", charge_story("twice", "fresh"));
+    command(R"(run stories --out out --set expect.holds=["card_at_least_once"])"
+            R"( --set faults.pinned=[{"before":"ack","in":"billing","crash":{}}])");
+    EXPECT_THAT(text("out/summary.md"), HasSubstr("the pipeline declares it"));
+}
+
 TEST_F(UnlistedPromises, OfABuiltInSystemAreListedOnlyWithVerbose) {
     const std::string explore = "explore four-promises --only crash --trials 20";
     EXPECT_THAT(command(explore).out,
