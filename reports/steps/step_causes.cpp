@@ -109,7 +109,7 @@ const Step* request_behind(const Recording& recording, const Step& step) {
     return cause;
 }
 
-const Step& executed_at(const Recording& recording, const Step& step) {
+Step executed_at(const Recording& recording, const Step& step) {
     const Step* reply = &step;
     if (step.as<sim::Arrived>() == nullptr) {
         const auto remark = recording.remarks.find(step.number);

@@ -33,7 +33,7 @@ const sim::Step* request_behind(const scenarios::Recording& recording, const sim
 
 /// The step at which something took place. For what a client learns from a reply, that is the
 /// moment when the server executed the request. For any other step, it is the step itself.
-const sim::Step& executed_at(const scenarios::Recording& recording, const sim::Step& step);
+sim::Step executed_at(const scenarios::Recording& recording, const sim::Step& step);
 
 /// The `Sent` step that this `Replied` step answers. Null for any other step.
 const sim::Step* request_of(const scenarios::Recording& recording, const sim::Step& reply);

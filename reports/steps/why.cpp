@@ -266,7 +266,7 @@ private:
     void drop_echoes() {
         for (const StepNumber number : std::set(chosen_)) {
             const Step& step = *recording_.find(number);
-            const Step& execution = executed_at(recording_, step);
+            const Step execution = executed_at(recording_, step);
             const Step* const request = request_of(recording_, execution);
             if (request == nullptr) continue;
             const Step* const in_server = recording_.find(execution.cause);

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <utility>
+
 namespace redeliver::pipeline {
 
 namespace {
@@ -42,7 +44,7 @@ void add_default_api(Section& in, Design& design) {
     if (all.empty() || find_named(design.handlers, "api") != nullptr)
         in.reject("handlers",
                   "found no handler with \"on\": \"request\", so no message would come");
-    if (entries.empty()) entries = all;
+    if (entries.empty()) entries = std::move(all);
     const Queue& entry = *find_named(design.queues, entries.front());
     if (entries.size() > 1)
         design.warnings.push_back(fmt::format(

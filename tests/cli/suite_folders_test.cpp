@@ -1,5 +1,6 @@
 // Which files of a folder `run` and `explore` take as its stories.
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 
 #include <nlohmann/json.hpp>
@@ -120,7 +121,7 @@ TEST_F(SuiteFolders, KeepStoriesOfOneNameApart) {
     write("stories/a/good.json", charge_story("good"));
     for (const std::string name : {"run", "explore"}) {
         const std::string options = name == "run" ? "" : " --only crash";
-        const Finished whole = command(name + " stories --out found" + options);
+        const Finished whole = command(fmt::format("{} stories --out found{}", name, options));
         EXPECT_THAT(whole.out, AllOf(HasSubstr("\ngood-2 "), HasSubstr("from stories/good.json\n"),
                                      HasSubstr("from stories/a/good.json\n")));
         const std::string junit = text("found/junit.xml");
@@ -130,7 +131,8 @@ TEST_F(SuiteFolders, KeepStoriesOfOneNameApart) {
         EXPECT_THAT(text("found/report.json"), Not(HasSubstr("\"good-2\"")));
 
         for (const char* const shard : {"1/2", "2/2"})
-            command(name + " stories --out stories/" + name + " --shard " + shard + options);
+            command(
+                fmt::format("{0} stories --out stories/{0} --shard {1}{2}", name, shard, options));
         EXPECT_EQ(command("merge stories/" + name + " --out merged").exit_code, 0);
         EXPECT_EQ(text("merged/junit.xml"), junit);
     }
