@@ -60,5 +60,5 @@ def read_page(path: Path) -> Page:
 
 def pages() -> list[Page]:
     beside_code = [*sorted(ROOT.glob("*/README.md")), ROOT / "tests/audit/README.md"]
-    paths = [ROOT / "README.md", *sorted(ROOT.glob("docs/**/*.md")), *beside_code]
+    paths = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("docs/**/*.md")), *beside_code]
     return [read_page(path) for path in dict.fromkeys(paths)]
