@@ -1,6 +1,6 @@
 """Runs parts of the slow suites in parts.toml, and records each result in tests/judged.txt.
 
-With --changed or --within, each chosen suite that does not run whole also runs its short form.
+With --changed, --affected or --within, each chosen suite that does not run whole also runs its short form.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from collections import defaultdict
 from pathlib import Path
 from typing import NoReturn
 
+from changes import affected, changed_files, nearest_first
 from parts import TABLE, Files, Part, TableError, read_record, read_table, update_record
 
 EXIT_USAGE = 64
@@ -32,8 +33,9 @@ def make_parser() -> Parser:
     add = parser.add_argument
     add("names", nargs="*", metavar="SUITE[/PART]", help="default: all suites")
     add("--changed", action="store_true", help="run only stale parts, the oldest first")
+    add("--affected", action="store_true", help="run only parts that the change bears on, stale or not")
     add("--within", type=int, metavar="MINUTES", help="run as many parts as fit, the oldest first")
-    add("--short-within", type=int, metavar="MINUTES", help="run only as many short forms as fit")
+    add("--short-within", type=int, metavar="MINUTES", help="run the nearest short forms that fit")
     add("--reliable", action="store_true", help="leave out parts that have not passed or can fail by chance")
     add("--list", action="store_true", help="print the state of each part, and run nothing")
     add("--plan", action="store_true", help="print the parts that would run, and run nothing")
@@ -51,10 +53,14 @@ class Run:
         self.table = read_table(root)
         self.record = read_record(root)
         self.minutes = math.inf if options.within is None else options.within
+        self.short_minutes = math.inf if options.short_within is None else options.short_within
         names = set(options.names)
         self.selected = [part for part in self.table.parts if not names or names & {part.suite, part.name}]
         # The hashes are taken before anything is built, so they describe what is tested.
         files = Files(root, self.table)
+        self.inputs = {part: files.inputs_of(part) for part in self.selected}
+        self.changed = changed_files(root)
+        self.candidates = affected(self.inputs, self.changed) if options.affected else self.selected
         self.hashes = {part.name: files.hash_of(part) for part in self.selected if part.inputs}
         self.prepared: dict[str, bool] = {}
         self.outcomes: dict[str, list[str]] = defaultdict(list)
@@ -78,12 +84,12 @@ class Run:
         return part.minutes + sum(self.table.needs[name].minutes for name in set(part.needs) - paid)
 
     def choose_long_parts(self) -> list[Part]:
-        parts = [part for part in self.selected if not part.short]
+        parts = [part for part in self.candidates if not part.short]
         if self.options.changed:
             parts = [part for part in parts if not self.is_fresh(part)]
         if self.options.reliable:
             parts = [part for part in parts if self.last_pass(part) and self.is_reliable(part)]
-        if self.options.changed or self.options.within is not None:
+        if self.options.changed or self.options.affected or self.options.within is not None:
             parts = [part for part in parts if self.is_due(part)]
             parts.sort(key=lambda part: (self.is_fresh(part), self.last_pass(part)))
         return self.fitting(parts, self.minutes)
@@ -99,24 +105,26 @@ class Run:
                 left -= minutes
         return chosen
 
-    def choose_short_forms(self, long_parts: list[Part]) -> list[Part]:
-        """Returns the short forms that were asked for by name, or that stand in for parts that do not run."""
+    def due_short_forms(self, long_parts: list[Part]) -> list[Part]:
+        """Returns the short forms that were named or stand in for parts that do not run, the nearest first."""
         options = self.options
         # A suite without long parts consists of its short form.
         incomplete = {part.suite for part in self.selected}
         incomplete -= {part.suite for part in self.table.parts if not part.short}
-        if options.changed or options.reliable or options.within is not None:
+        if options.changed or options.affected or options.reliable or options.within is not None:
             incomplete |= {part.suite for part in self.selected if not part.short and part not in long_parts}
-        due = [
-            part
-            for part in self.selected
+        due = {
+            part: self.inputs[part]
+            for part in self.candidates
             if part.short
             and (part.suite in incomplete or part.name in options.names)
             and not (options.changed and self.is_fresh(part))
-        ]
-        chosen = self.fitting(due, math.inf if options.short_within is None else options.short_within)
-        self.outcomes["no time"] = [part.name for part in due if part not in chosen]
-        return chosen
+        }
+        return nearest_first(due, self.changed)
+
+    def plan(self) -> list[Part]:
+        parts = self.choose_long_parts()
+        return parts + self.fitting(self.due_short_forms(parts), self.short_minutes)
 
     def print_list(self) -> None:
         width = max(len(part.name) for part in self.selected)
@@ -174,8 +182,14 @@ class Run:
                 continue
             started.append(part)
             spent += self.run_part(part)
-        for part in self.choose_short_forms(started):
-            self.run_part(part)
+        # By the clock and not by the estimates, so that a fast machine runs more and a slow one ends in time.
+        began = time.monotonic()
+        for part in self.due_short_forms(started):
+            whole_minutes = (time.monotonic() - began) // 60
+            if whole_minutes + self.estimate(part, set(self.prepared)) <= self.short_minutes:
+                self.run_part(part)
+            else:
+                self.outcomes["no time"].append(part.name)
 
     def print_summary(self) -> None:
         self.record = read_record(self.root)
@@ -206,10 +220,11 @@ def main(root: Path) -> int:
         run.print_list()
         return 0
     if options.plan:
-        parts = run.choose_long_parts()
-        for part in parts + run.choose_short_forms(parts):
+        for part in run.plan():
             say(part.name)
         return 0
+    if options.affected and run.changed is None:
+        say("it is unknown which files have changed, so every part counts as affected")
     try:
         run.run_all()
     except KeyboardInterrupt:

@@ -179,8 +179,14 @@ class Result:
 LINE = re.compile(r"^(\S+) (\S+) (\S+)(?: (passed after it )?failed (?:(once)|(\d+) times))?$", re.MULTILINE)
 
 
+def record_path(root: Path) -> Path:
+    """Returns the committed record, unless REDELIVER_RECORDS names a folder for a private one."""
+    folder = os.environ.get("REDELIVER_RECORDS")
+    return root / folder / Path(RECORD).name if folder else root / RECORD
+
+
 def read_record(root: Path) -> dict[str, Result]:
-    path = root / RECORD
+    path = record_path(root)
     record = {}
     for name, digest, time, passed, once, times in LINE.findall(path.read_text() if path.exists() else ""):
         failures = 1 if once else int(times or 0)
@@ -190,7 +196,8 @@ def read_record(root: Path) -> dict[str, Result]:
 
 def update_record(root: Path, name: str, digest: str, *, passed: bool) -> None:
     """Sets the line of one part. Other runs may do the same at the same time."""
-    path = root / RECORD
+    path = record_path(root)
+    path.parent.mkdir(parents=True, exist_ok=True)
     # The file is replaced, so the lock is on its folder.
     lock = os.open(path.parent, os.O_RDONLY)
     try:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import functools
+import os
 import re
 import shlex
 import subprocess
@@ -11,8 +12,9 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
-from parts import RECORD, TABLE, Files, read_record, read_table
+from parts import RECORD, TABLE, Files, read_record, read_table, update_record
 from unittests import matches
 
 HERE = Path(__file__).resolve().parent
@@ -40,11 +42,18 @@ one = { run = "./step b/one", needs = ["big"] }
 two = { run = "./step b/two", needs = ["big"] }
 short = { run = "./step b/short", inputs = ["src/b.txt"] }
 """
+UNIT_TESTS = """
+[suites.tests]
+minutes = 1
+short-x = { run = "./step tests/short-x", inputs = ["src/x"] }
+short-b = { run = "./step tests/short-b", inputs = ["src/b.txt"] }
+"""
 PAGE = "{}\n<!-- mine: begin -->\n{}\n<!-- mine: end -->\n"
 
 
 class Driver(unittest.TestCase):
     def setUp(self) -> None:
+        self.enterContext(mock.patch.dict(os.environ, REDELIVER_BASE="", REDELIVER_RECORDS=""))
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         subprocess.run(["git", "init", "--quiet", self.root], check=True)
         self.write(TABLE, SMALL_TABLE)
@@ -129,8 +138,48 @@ class Driver(unittest.TestCase):
         self.assertEqual(self.ran("--changed --within 0 --short-within 1"), "b/short")
         self.assertIn("short forms that did not fit: a/short\n", self.output)
         self.write("src/b.txt", "second")
-        self.assertEqual(self.ran("--changed --within 0 --short-within 2"), "a/short")
-        self.assertEqual(self.ran("--changed --within 0 --short-within 3"), "a/short b/short")
+        self.ran("--changed --within 0 --short-within 2 --plan")
+        self.assertEqual(self.output, "a/short\n")
+        # The first takes far less than its estimate, which leaves time for the second.
+        self.assertEqual(self.ran("--changed --within 0 --short-within 2"), "a/short b/short")
+
+    def commit(self) -> None:
+        """Commits all files, as the last commit that origin has."""
+        self.write(".gitignore", "log\n")
+        identity = ["-c", "user.name=test", "-c", "user.email=test@redeliver.test"]
+        for command in ("add .", "commit --quiet -m test", "update-ref refs/remotes/origin/HEAD HEAD"):
+            subprocess.run(["git", *identity, *command.split()], cwd=self.root, check=True)
+
+    def test_affected_parts_run_whatever_the_record_says(self) -> None:
+        self.write(TABLE, SMALL_TABLE + UNIT_TESTS)
+        self.commit()
+        self.write("src/b.txt", "second")
+        for _ in range(2):
+            self.assertEqual(self.ran("--affected tests"), "tests/short-b")
+        self.assertEqual(self.fresh(), "tests/short-b")
+
+    def test_all_parts_are_affected_by_an_unknown_change_and_none_by_the_manual(self) -> None:
+        both = "tests/short-b tests/short-x"
+        self.write(TABLE, SMALL_TABLE + UNIT_TESTS)
+        self.assertEqual(self.ran("--affected tests"), both, "there is no origin")
+        self.commit()
+        self.assertEqual(self.ran("--affected tests"), both, "a fresh clone does not differ from its origin")
+        self.write("README.md", "new")
+        self.assertEqual(self.ran("--affected tests"), "")
+        with mock.patch.dict(os.environ, REDELIVER_BASE="no-such-commit"):
+            self.assertEqual(self.ran("--affected tests"), both)
+        (self.root / "src/x/wire/a.txt").rename(self.root / "src/x/wire/b.txt")
+        # The deleted file is no part's input any more.
+        self.assertEqual(self.ran("--affected tests"), "tests/short-x tests/short-b")
+
+    def test_a_private_record_neither_reads_nor_writes_the_committed_one(self) -> None:
+        self.ran("b/short")
+        committed = (self.root / RECORD).read_text()
+        with mock.patch.dict(os.environ, REDELIVER_RECORDS="build/records"):
+            self.assertEqual(self.ran("--changed --within 0 b"), "b/short")
+            self.assertEqual(self.ran("--changed --within 0 b"), "")
+            self.ran("b/one")
+        self.assertEqual((self.root / RECORD).read_text(), committed)
 
     def test_a_suite_without_long_parts_runs_its_short_form(self) -> None:
         only_short = '[suites.c.short]\nrun = "./step c/short"\nminutes = 1\ninputs = ["src/b.txt"]\n'
@@ -342,6 +391,67 @@ class RealTable(unittest.TestCase):
                 names, _, without = map(shlex.split, part.run.partition("--without"))
                 left = {test for test in left if not matches(test, names) or matches(test, without)}
         self.assertEqual(left, set(), f"add these tests to a part in {TABLE}")
+
+
+@in_a_clone
+class PlanOfCi(unittest.TestCase):
+    """Edits one file in a clone whose parts are all fresh, and asks what `.ci/run` would run."""
+
+    clone: Path
+    # The slow machine has about so many minutes left for short forms after a change to one side.
+    MINUTES_LEFT = "8"
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.enterClassContext(mock.patch.dict(os.environ, REDELIVER_BASE="HEAD", REDELIVER_RECORDS="build"))
+        cls.clone = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        subprocess.run(["git", "clone", "--quiet", "--shared", ROOT, cls.clone], check=True)
+        table = read_table(cls.clone)
+        files = Files(cls.clone, table)
+        for part in table.parts:
+            if part.short and part.inputs:
+                update_record(cls.clone, part.name, files.hash_of(part), passed=True)
+
+    def plan(self, arguments: list[str]) -> list[str]:
+        command = [sys.executable, "-B", str(HERE / "judge.py"), *arguments, "--plan"]
+        return subprocess.check_output(command, cwd=self.clone, text=True).split()
+
+    def parts_run_after_editing(self, name: str) -> list[str]:
+        calls = re.findall(r"\./dev judge (--[\w -]+)", (ROOT / ".ci/run").read_text())
+        [unit_tests] = [call.split() for call in calls if "--affected" in call]
+        [short_forms] = [call.split() for call in calls if "--short-within" in call]
+        suites = [part.suite for part in read_table(self.clone).parts if part.suite != "tests"]
+        with (self.clone / name).open("a") as file:
+            file.write("// An edit.\n")
+        try:
+            # By then the unit tests are fresh, so they take none of these minutes.
+            return self.plan(unit_tests) + self.plan([*short_forms, self.MINUTES_LEFT, *suites])
+        finally:
+            subprocess.run(["git", "checkout", "--quiet", name], cwd=self.clone, check=True)
+
+    def test_ci_runs_the_suite_that_exists_for_the_changed_file(self) -> None:
+        for name, wanted, unwanted in (
+            ("model/redis/execution/claims.cpp", "redis/short tests/short-models", "kafka/short-scripts"),
+            ("model/kafka/core/assignors.cpp", "kafka/short-scripts tests/short-models", "redis/short"),
+            (
+                "tester/verdict/assessment.cpp",
+                "tests/short-tester workers/short-true-verdicts workers/short-sandbox",
+                "tests/short-long",
+            ),
+            ("sim/world.cpp", "tests/short-long tests/short-models tests/short-simulator", "tests/short-tester"),
+        ):
+            with self.subTest(name):
+                parts = self.parts_run_after_editing(name)
+                self.assertEqual(set(wanted.split()) - set(parts), set(), parts)
+                self.assertNotIn(unwanted, parts)
+
+    def test_the_workflow_has_a_job_for_every_part(self) -> None:
+        calls = re.findall(r"\./dev judge ([\w -]*)--plan", (ROOT / ".github/workflows/ci.yml").read_text())
+        short, nightly = (set(self.plan(call.split())) for call in calls)
+        parts = read_table(self.clone).parts
+        self.assertEqual(short, {part.name for part in parts if part.short})
+        self.assertEqual({part.name for part in parts if not part.short} - nightly, set())
+        self.assertLessEqual(len(nightly), 256, "GitHub allows no more jobs in a matrix")
 
 
 if __name__ == "__main__":

@@ -105,7 +105,9 @@ mapfile -t shell < <(new_shell_scripts)
 installed "$here/requirements.txt" install_python_tools
 [[ ${#javascript[@]} == 0 ]] || installed "$here/package-lock.json" install_node_tools
 
-judge clang-tidy "$bin/python" "$here/tidy.py" "$bin/clang-tidy" "$here/tidy_passed.txt" -- "${cpp[@]}"
+records=${REDELIVER_RECORDS:-$here}
+mkdir -p "$records" && touch "$records/tidy_passed.txt"
+judge clang-tidy "$bin/python" "$here/tidy.py" "$bin/clang-tidy" "$records/tidy_passed.txt" -- "${cpp[@]}"
 judge ruff "$bin/ruff" check --quiet --config "$here/ruff.toml" -- "${python[@]}"
 judge "ruff format" "$bin/ruff" format --quiet --diff --config "$here/ruff.toml" -- "${python[@]}"
 # The starters of exercises import the client that lies beside them. Package builders import from
