@@ -142,7 +142,7 @@ const tests = {
         await until(tab, "document.querySelector('.apply')");
         assert.deepEqual(await all(".gap .mark", "textContent"), ["✓ crash: no promise breaks", "✕ crash: breaks a promise"]);
         assert.deepEqual(await all(".fired", "dataset.gap"), ["before handlers.billing.steps.3"]);
-        assert.match(await text(tab, "#reason"), /has no row in receipts.*'ack' in billing.*crashes before 'insert receipts'/);
+        assert.match(await text(tab, "#reason"), /has no row in receipts.*billing-1 runs 'ack'.*crashes before 'insert receipts'/);
         assert.doesNotMatch(await text(tab, "#reason"), /DeleteMessage/);
         assert.equal(await inTrial(tab, "document.querySelector('.picture-fault').nextSibling.textContent.trim()"), "insert receipts");
         assert(await tab.value("byId('reason').offsetTop < byId('fixes').offsetTop"));
