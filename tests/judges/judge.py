@@ -106,7 +106,7 @@ class Run:
         return chosen
 
     def due_short_forms(self, long_parts: list[Part]) -> list[Part]:
-        """Returns the short forms that were named or stand in for parts that do not run, the nearest first."""
+        """Returns the short forms that were named or stand in for a skipped part, the nearest first."""
         options = self.options
         # A suite without long parts consists of its short form.
         incomplete = {part.suite for part in self.selected}

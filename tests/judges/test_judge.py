@@ -438,7 +438,11 @@ class PlanOfCi(unittest.TestCase):
                 "tests/short-tester workers/short-true-verdicts workers/short-sandbox",
                 "tests/short-long",
             ),
-            ("sim/world.cpp", "tests/short-long tests/short-models tests/short-simulator", "tests/short-tester"),
+            (
+                "sim/world.cpp",
+                "tests/short-long tests/short-models tests/short-simulator",
+                "tests/short-tester",
+            ),
         ):
             with self.subTest(name):
                 parts = self.parts_run_after_editing(name)
