@@ -242,7 +242,7 @@ private:
         if (std::filesystem::exists(*options_.accepted) || campaign.tried.empty()) return;
         const tester::KnownBreaches all = accepting_everything(campaign);
         write_file(std::filesystem::absolute(*options_.accepted),
-                   all.text(options_.fault_generation));
+                   all.proposed_text(options_.fault_generation));
         words_.notes.push_back(
             fmt::format("wrote {} to {}: the next run accepts these violations",
                         reports::counted(all.size(), words_.endings.empty() ? "line" : "item"),

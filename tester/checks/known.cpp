@@ -226,6 +226,14 @@ std::vector<Promise> KnownBreaches::given_up() const {
 }
 
 std::string KnownBreaches::text(int fault_generation) const {
+    return text(fault_generation, false);
+}
+
+std::string KnownBreaches::proposed_text(int fault_generation) const {
+    return text(fault_generation, true);
+}
+
+std::string KnownBreaches::text(int fault_generation, bool is_proposal) const {
     std::string text = "# Accepted violations, one on each line: finding, fault, step.\n";
     const bool needs_version_6 =
         endings_.size() + answers_.size() > 0 ||
@@ -256,8 +264,7 @@ std::string KnownBreaches::text(int fault_generation) const {
         text += "version 2\n";
     for (const auto& [rule, line] : all_) text += rule.text() + "\n";
     for (const auto& [claim, is_true] : answers_) {
-        // It hides too much to be given unread.
-        if (claim_in(claim)->claim == Claim::best_effort) text += "# ";
+        if (is_proposal && claim_in(claim)->claim == Claim::best_effort) text += "# ";
         text += answer_line(claim, is_true) + "\n";
     }
     return text + endings_.text();

@@ -56,9 +56,15 @@ public:
     std::vector<std::string> unmatched(const std::vector<std::pair<Breach, TrialPlan>>& seen) const;
     /// The promises that no trial can break any more, because a line accepts them without a fault.
     std::vector<Promise> given_up() const;
+    /// Reading this text gives the same lines and answers.
     std::string text(int fault_generation = model::newest_fault_generation) const;
+    /// The text of a file that no user has read yet. A "best effort" answer hides too much to be
+    /// given unread, so it is a comment.
+    std::string proposed_text(int fault_generation) const;
 
 private:
+    std::string text(int fault_generation, bool is_proposal) const;
+
     struct Rule {
         Promise promise = Promise::none_lost;
         bool is_for_poison = false;

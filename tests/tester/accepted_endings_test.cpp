@@ -101,6 +101,14 @@ TEST(AcceptedEndings, AnOldLineStillAcceptsAnyDamageAtItsStep) {
     EXPECT_FALSE(known.has(breach, plan(Fault::paused)));
 }
 
+TEST(AcceptedEndings, AnAnswerOfBestEffortIsKeptButNotProposed) {
+    const KnownBreaches known("version 11\nyes  Redis metrics is best effort\n", "accept.txt");
+    EXPECT_EQ(KnownBreaches(known.text(), "shard").answers().size(), 1U);
+    const std::string proposed = known.proposed_text(model::newest_fault_generation);
+    EXPECT_THAT(proposed, testing::HasSubstr("# yes  Redis metrics is best effort"));
+    EXPECT_TRUE(KnownBreaches(proposed, "accept.txt").answers().empty());
+}
+
 TEST(AcceptedEndings, RefusesABadLine) {
     for (const auto& [text, error] :
          {std::pair("extra in orders: a=1", "before it"),
