@@ -106,12 +106,12 @@ TEST_F(SuiteFolders, RunAUsersStoryThatIsNamedLikeAnOutputFile) {
 
 TEST_F(SuiteFolders, FollowLinksButRunNoFileTwice) {
     write("stories/z/inner.json", charge_story("inner"));
-    write("shared/linked.json", charge_story("linked"));
+    write("common/linked.json", charge_story("linked"));
     write("neighbour/other.json", charge_story("other"));
     fs::create_directory_symlink("z", path("stories/alias"));
     fs::create_directory_symlink("..", path("stories/z/loop"));
     fs::create_directory_symlink("..", path("stories/above"));
-    fs::create_directory_symlink("../shared", path("stories/shared"));
+    fs::create_directory_symlink("../common", path("stories/common"));
     fs::create_symlink("self.json", path("stories/z/self.json"));
     EXPECT_THAT(names_in("stories"), ElementsAre("good", "linked", "inner"));
     EXPECT_THAT(names_in("stories stories/z/inner.json"), ElementsAre("good", "inner", "linked"));
