@@ -18,45 +18,80 @@
 #include "cli/inputs.h"
 #include "cli/lesson_files.h"
 #include "reports/course/lesson_text.h"
+#include "reports/course/trial_picture.h"
 #include "reports/text/columns.h"
 #include "reports/text/words.h"
-#include "reports/trace/traced_case.h"
+#include "scenarios/json/bad_input.h"
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
 
 namespace redeliver::cli {
 namespace {
 
-/// Nothing if the trials contradict the lesson, which is then reported.
-std::optional<explore::LessonTrials> checked_trials(const explore::Lesson& lesson,
-                                                    Streams& streams) {
-    const auto find_story = [&](const std::string& story) {
+explore::FindStory story_finder(const explore::Lesson& lesson) {
+    return [&lesson](const std::string& story) {
         try {
             return select_story(story_argument(lesson, story), {}).scenario;
         } catch (const UsageError& error) {
             throw UsageError(fmt::format("{}: {}", lesson.file, error.what()));
         }
     };
+}
+
+void report_contradiction(const explore::Lesson& lesson, const std::string& what,
+                          Streams& streams) {
+    streams.err.print(scenarios::printable(fmt::format("redeliver: {}: {}", lesson.file, what)) +
+                      "\n");
+    streams.err.flush();
+}
+
+/// Nothing if the trials contradict the lesson, which is then reported.
+std::optional<explore::LessonTrials> checked_trials(const explore::Lesson& lesson,
+                                                    Streams& streams) {
     explore::LessonTrials trials =
-        run_lesson(lesson, find_story, std::max(std::thread::hardware_concurrency(), 1U));
+        run_lesson(lesson, story_finder(lesson), std::max(std::thread::hardware_concurrency(), 1U));
     if (trials.contradictions.empty()) return trials;
     for (const std::string& what : trials.contradictions)
-        streams.err.print(
-            scenarios::printable(fmt::format("redeliver: {}: {}", lesson.file, what)) + "\n");
-    streams.err.flush();
+        report_contradiction(lesson, what, streams);
     return {};
 }
 
-reports::Trace picture_of(scenarios::TrialRunner& runner, const explore::LessonTrial& trial) {
-    scenarios::Case of;
-    of.scenario = trial.scenario;
-    of.plan = trial.plan;
-    of.seed = explore::lesson_seed;
-    return reports::pictured(reports::traced_case(runner, of, {}, "", scenarios::Hints::hidden));
+/// The code that each lesson watches. A lesson with a mistake has none here, because the mistake
+/// is reported when that lesson runs, and must not stop another one.
+std::vector<reports::LessonCode> code_of_lessons(const reports::Course& course) {
+    std::vector<reports::LessonCode> all;
+    scenarios::TrialRunner runner;
+    for (const explore::Lesson& lesson : course.lessons) {
+        try {
+            const explore::LessonTrial trial = watched_trial(lesson, story_finder(lesson));
+            all.push_back(code_of(course.words, lesson, trial.scenario,
+                                  reports::pictured_trace(runner, trial)));
+        } catch (const UsageError&) {
+            all.emplace_back();
+        } catch (const scenarios::BadInput&) {
+            all.emplace_back();
+        }
+    }
+    return all;
 }
 
 std::string command_of_proof(const explore::Lesson& lesson) {
     return reports::proof_command(lesson, story_argument(lesson, lesson.prove.story));
+}
+
+/// Nothing if the trials contradict the lesson or the challenge, which is then reported.
+std::optional<reports::LessonPage> checked_page(const reports::Course& course,
+                                                const explore::Lesson& lesson,
+                                                const reports::PredictedCode& code,
+                                                Streams& streams) {
+    const auto trials = checked_trials(lesson, streams);
+    if (!trials) return {};
+    reports::LessonPage page =
+        lesson_page(course, lesson, *trials, code, lesson.goal ? "" : command_of_proof(lesson));
+    page.trials += trials->proof.faults;
+    if (page.can_be_won) return page;
+    report_contradiction(lesson, "no kill breaks the promise of its goal", streams);
+    return {};
 }
 
 void list_lessons(const reports::Course& course, Streams& streams) {
@@ -77,12 +112,19 @@ void list_lessons(const reports::Course& course, Streams& streams) {
                       "* has an exercise: redeliver lesson NAME --exercise DIR\n");
 }
 
+[[noreturn]] void refuse_challenge(const std::string& name) {
+    throw UsageError(fmt::format(
+        "{} is a challenge, which needs a browser; run: redeliver course --out DIR", name));
+}
+
 const explore::Lesson& lesson_named(const reports::Course& course, const std::string& name) {
     std::vector<std::string_view> names;
     for (const explore::Lesson& each : course.lessons) {
         if (each.name == name) return each;
         names.emplace_back(each.name);
     }
+    if (std::ranges::count(course.challenges, name, &explore::Lesson::name) > 0)
+        refuse_challenge(name);
     if (exercises::find_exercise(name) != nullptr)
         throw UsageError(
             fmt::format("{0} is only an exercise; run: redeliver lesson {0} --exercise DIR", name));
@@ -113,14 +155,16 @@ ExitCode lesson(const LessonOptions& options, Streams& streams) {
         list_lessons(all, streams);
         return ExitCode::as_expected;
     }
+    if (has_file && all.lessons.empty()) refuse_challenge(*options.lesson);
     const explore::Lesson& chosen =
         has_file ? all.lessons.front() : lesson_named(all, *options.lesson);
     const auto trials = checked_trials(chosen, streams);
     if (!trials) return ExitCode::not_as_expected;
-    scenarios::TrialRunner runner;
-    const reports::Trace watched = picture_of(runner, trials->trials[trials->forms.front().trial]);
+    const auto index = static_cast<std::size_t>(&chosen - all.lessons.data());
+    const reports::MarkedCode code =
+        predicted_code(all.lessons, code_of_lessons(all), index).in_course;
     const auto parts =
-        lesson_parts(all.words, chosen, *trials, watched, command_of_proof(chosen), streams.look);
+        lesson_parts(all.words, chosen, *trials, code, command_of_proof(chosen), streams.look);
     for (const std::string& part : parts) {
         if (&part != &parts.front()) await_enter(all.words, streams);
         streams.out.print(part);
@@ -145,29 +189,32 @@ ExitCode course(const CourseOptions& options, Streams& streams) {
     std::vector<std::pair<std::string, std::string>> files;
     const std::optional<std::string> playground = playground_page(options.playground, all);
     all.has_playground = playground.has_value();
-    scenarios::TrialRunner runner;
+    const std::vector<reports::LessonCode> code = code_of_lessons(all);
     std::uint64_t trial_count = 0;
-    for (const explore::Lesson& each : all.lessons) {
-        streams.err.print(fmt::format("lesson {} of {}: {}\n", &each - all.lessons.data() + 1,
-                                      all.lessons.size(), each.name));
-        streams.err.flush();
-        const auto trials = checked_trials(each, streams);
-        if (!trials) continue;
-        std::vector<reports::Trace> traces;
-        for (const explore::LessonTrial& trial : trials->trials)
-            traces.push_back(picture_of(runner, trial));
-        trial_count += traces.size() + trials->proof.faults;
-        files.emplace_back(each.name + ".html",
-                           lesson_page(all, each, *trials, traces, command_of_proof(each)));
-    }
-    if (files.size() < all.lessons.size()) return ExitCode::not_as_expected;
+    for (const auto* const group : {&all.lessons, &all.challenges})
+        for (std::size_t i = 0; i < group->size(); ++i) {
+            const explore::Lesson& each = (*group)[i];
+            streams.err.print(fmt::format("{} {} of {}: {}\n", each.goal ? "challenge" : "lesson",
+                                          i + 1, group->size(), each.name));
+            streams.err.flush();
+            auto page = checked_page(
+                all, each,
+                each.goal ? reports::PredictedCode{} : predicted_code(all.lessons, code, i),
+                streams);
+            if (!page) continue;
+            trial_count += page->trials;
+            files.emplace_back(each.name + ".html", std::move(page->html));
+        }
+    if (files.size() < all.lessons.size() + all.challenges.size()) return ExitCode::not_as_expected;
     if (playground) files.emplace_back("playground.html", *playground);
     files.emplace_back("course.js", reports::course_script());
     files.emplace_back("course.css", reports::course_style());
     files.emplace_back("index.html", course_index(all));
     for (const auto& [name, text] : files) write_file(folder / name, text);
-    streams.out.print(fmt::format("{} from {}\nopen {}\n",
-                                  reports::counted(all.lessons.size(), "lesson"),
+    std::string pages = reports::counted(all.lessons.size(), "lesson");
+    if (!all.challenges.empty())
+        pages += " and " + reports::counted(all.challenges.size(), "challenge");
+    streams.out.print(fmt::format("{} from {}\nopen {}\n", pages,
                                   reports::counted(trial_count, "trial"),
                                   scenarios::printable((folder / "index.html").string())));
     if (!playground)

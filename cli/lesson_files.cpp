@@ -41,6 +41,16 @@ std::vector<std::string> lesson_files_in(const std::string& folder) {
     return files;
 }
 
+void add(reports::Course& course, explore::Lesson lesson) {
+    for (const auto* const group : {&course.lessons, &course.challenges}) {
+        const auto same = std::ranges::find(*group, lesson.name, &explore::Lesson::name);
+        if (same != group->end())
+            throw UsageError(fmt::format("{}: found the name '{}', which {} has too", lesson.file,
+                                         lesson.name, same->file));
+    }
+    (lesson.goal ? course.challenges : course.lessons).push_back(std::move(lesson));
+}
+
 }  // namespace
 
 reports::Course read_course(const std::optional<std::string>& folder) {
@@ -48,8 +58,7 @@ reports::Course read_course(const std::optional<std::string>& folder) {
     if (!folder) {
         for (const scenarios::EmbeddedFile& file : scenarios::embedded_lessons())
             if (file.name != course_file)
-                course.lessons.push_back(
-                    explore::read_lesson(file.text, fmt::format("{}.json", file.name)));
+                add(course, explore::read_lesson(file.text, fmt::format("{}.json", file.name)));
         return course;
     }
     for (const std::string& file : lesson_files_in(*folder)) {
@@ -57,14 +66,9 @@ reports::Course read_course(const std::optional<std::string>& folder) {
         // The stories of a teacher's lessons lie in the same folder.
         const scenarios::json::Value document = scenarios::json::parse(text, file);
         if (document.find("lesson") == nullptr && document.find("predict") == nullptr) continue;
-        explore::Lesson lesson = explore::read_lesson(text, file);
-        const auto same = std::ranges::find(course.lessons, lesson.name, &explore::Lesson::name);
-        if (same != course.lessons.end())
-            throw UsageError(fmt::format("{}: found the name '{}', which {} has too", file,
-                                         lesson.name, same->file));
-        course.lessons.push_back(std::move(lesson));
+        add(course, explore::read_lesson(text, file));
     }
-    if (course.lessons.empty())
+    if (course.lessons.empty() && course.challenges.empty())
         throw UsageError(fmt::format(
             "--lessons: {0} has no lesson file; 'redeliver course --copy-lessons {0}' writes some",
             *folder));
@@ -72,8 +76,9 @@ reports::Course read_course(const std::optional<std::string>& folder) {
 }
 
 reports::Course read_single_lesson(const std::string& file) {
-    return {words_in(std::filesystem::path(file).parent_path()),
-            {explore::read_lesson(read_file(file), file)}};
+    reports::Course course{words_in(std::filesystem::path(file).parent_path()), {}};
+    add(course, explore::read_lesson(read_file(file), file));
+    return course;
 }
 
 std::string story_argument(const explore::Lesson& lesson, const std::string& story) {

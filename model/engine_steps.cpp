@@ -36,7 +36,7 @@ std::string cut_text(const StepContext& context, const Step& cut_step) {
     if (cut.phase == CutAt::working) return fmt::format("in the middle of its {}", request);
     if (had_reached<Arrived>(context, cut_step)) return fmt::format("just after its {}", request);
     return had_reached<Replied>(context, cut_step)
-               ? fmt::format("after its {} was executed, before the reply", request)
+               ? fmt::format("after its {} was executed, before the response", request)
                : fmt::format("just after its {} was sent", request);
 }
 

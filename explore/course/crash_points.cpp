@@ -39,6 +39,11 @@ std::string_view text(Fate fate) {
     return fate == Fate::once ? "once" : fate == Fate::lost ? "lost" : "twice";
 }
 
+void keep_fault_window_open(scenarios::Scenario& story, sim::Instant crash) {
+    (story.faults.until ? story.faults.until : story.faults.start_until) =
+        std::max(faults_until(story), crash.time_since_epoch() + sim::Crash{}.restart_after);
+}
+
 bool is_conclusive(const scenarios::TrialResult& result) {
     return result.ending == sim::Ending::settled || result.ending == sim::Ending::quiet;
 }
@@ -59,11 +64,13 @@ CrashPoints crash_points(const scenarios::BaseTrial& base, std::string_view node
         if (site.what == Site::What::refusal || !applies(crash, site, before) ||
             !applies(crash, site, after))
             return;
-        found.points.push_back({.actor = std::string(recording.text(site.performer)),
-                                .operation = recording.operations[site.address.operation],
-                                .is_work = is_work,
-                                .before = base.fault(site, {.point = before}),
-                                .after = base.fault(site, {.point = after})});
+        found.points.push_back(
+            {.actor = std::string(recording.text(site.performer)),
+             .operation = recording.operations[site.address.operation],
+             .is_work = is_work,
+             .before = base.fault(site, {.point = before}),
+             .after = base.fault(site, {.point = after}),
+             .end = recording.find(std::max({site.begun, site.applied, site.ended}))->at});
     };
     // A message that fails for ever would otherwise fill the table.
     constexpr std::size_t most_points = 40;
@@ -78,6 +85,17 @@ CrashPoints crash_points(const scenarios::BaseTrial& base, std::string_view node
         add(site);
     }
     return found;
+}
+
+std::vector<sim::Fault> every_crash(const scenarios::BaseTrial& base, std::string_view nodes) {
+    std::vector<sim::Fault> crashes;
+    for (const Site& site : scenarios::sites_of(base.recording())) {
+        if (!base.recording().text(site.performer).starts_with(nodes)) continue;
+        for (const sim::Point point : scenarios::points_of(site.what))
+            if (applies(scenarios::FaultVariant::crash, site, point))
+                crashes.push_back(base.fault(site, {.point = point}));
+    }
+    return crashes;
 }
 
 std::vector<CrashOutcome> try_crashes(const scenarios::BaseTrial& base, const CrashPoints& points) {

@@ -25,6 +25,8 @@ struct CrashPoint {
     bool is_work = false;
     sim::Fault before;
     sim::Fault after;
+    /// By this time, both crashes have fired.
+    sim::Instant end{};
 };
 
 struct CrashPoints {
@@ -37,6 +39,9 @@ struct CrashPoints {
 /// Those of the nodes whose names start with `nodes`. Users do not crash.
 CrashPoints crash_points(const scenarios::BaseTrial& base, std::string_view nodes = {});
 
+/// A crash before, during and after each step of the nodes whose names start with `nodes`.
+std::vector<sim::Fault> every_crash(const scenarios::BaseTrial& base, std::string_view nodes);
+
 /// What `explore --by-step` shows.
 struct CrashOutcome {
     CrashPoint point;
@@ -45,6 +50,10 @@ struct CrashOutcome {
     std::optional<properties::Outcomes> after;
 };
 std::vector<CrashOutcome> try_crashes(const scenarios::BaseTrial& base, const CrashPoints& points);
+
+/// Lets a crash at this time fire. A longer window would prolong a trial that never settles, and
+/// so multiply its duplicates.
+void keep_fault_window_open(scenarios::Scenario& story, sim::Instant crash);
 
 /// Whether the trial ran to its end, so that its outcomes are final.
 bool is_conclusive(const scenarios::TrialResult& result);

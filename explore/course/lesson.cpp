@@ -1,6 +1,7 @@
 #include "explore/course/lesson.h"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <utility>
 
@@ -19,7 +20,8 @@ using scenarios::json::Value;
 constexpr std::size_t most_combinations = 24;
 constexpr std::size_t most_slider_values = 24;
 /// The newest version of lesson files, and of course.json.
-constexpr std::uint32_t newest_version = 2;
+constexpr std::uint32_t newest_version = 3;
+constexpr std::array<std::string_view, 3> processes_with_code = {"worker", "gateway", "relay"};
 
 /// An object in a lesson file.
 class Section {
@@ -67,6 +69,46 @@ private:
     const std::string& file_;
     std::string pointer_;
 };
+
+void read_predict(Section& section, Lesson::Predict& predict) {
+    constexpr std::size_t most_answers = 6;
+    predict.setup = section.text("setup");
+    predict.question = section.text("question");
+    predict.answers = section.texts("answers", 2, most_answers);
+    section.in.number("correct", predict.correct, {1, predict.answers.size()});
+    section.in.require({"correct"});
+    predict.explanation = section.text("explanation");
+}
+
+void read_watch(Section& section, Lesson& lesson, std::uint32_t version) {
+    if (!lesson.goal) lesson.watch_text = section.text("text");
+    section.in.text_list("tables");
+    lesson.hidden_nodes = section.in.text_list("hide");
+    if (version > 2) lesson.shown_code = section.in.text_list("code");
+    for (const std::string& name : lesson.shown_code)
+        if (std::ranges::count(processes_with_code, name) == 0)
+            section.in.reject(
+                "code", fmt::format("found '{}', allowed are 'worker', 'gateway', 'relay'", name));
+}
+
+void read_goal(Section& section, Lesson& lesson) {
+    const Lesson::Goal& goal =
+        lesson.goal.emplace(Lesson::Goal{section.in.text("breaks"), section.in.text("survives")});
+    section.text("hint");
+    if (goal.breaks.has_value() == goal.survives.has_value())
+        section.in.reject("", fmt::format("found {}, allowed is either 'breaks' or 'survives'",
+                                          goal.breaks ? "both" : "neither"));
+    if (goal.breaks && std::ranges::count(lesson.promises, *goal.breaks) == 0)
+        section.in.reject("breaks",
+                          fmt::format("found '{}', allowed is one of 'promises'", *goal.breaks));
+}
+
+/// Only the page shows the opening, and reads it from the lesson's document.
+void check_opening(Section& section) {
+    constexpr std::size_t most_stops = 5;
+    section.text("text");
+    section.texts("stops", 2, most_stops);
+}
 
 void read_switch(Section& section, Lesson::Switch& result) {
     result.label = section.text("label");
@@ -129,7 +171,7 @@ void check_page_members(Section& top) {
 void read_wording(Section& section, Lesson& lesson) {
     const std::string promise = section.text("promise");
     // A missing `prove` is reported later, and is the better message.
-    if (lesson.document.find("prove") != nullptr &&
+    if ((lesson.goal || lesson.document.find("prove") != nullptr) &&
         std::ranges::count(lesson.promises, promise) == 0 &&
         std::ranges::count(lesson.prove.holds, promise) == 0)
         section.in.reject(
@@ -144,7 +186,6 @@ void read_wording(Section& section, Lesson& lesson) {
 }  // namespace
 
 Lesson read_lesson(std::string_view text, const std::string& file) {
-    constexpr std::size_t most_answers = 6;
     constexpr std::size_t most_promises = 20;
     Lesson lesson;
     lesson.file = file;
@@ -157,7 +198,6 @@ Lesson read_lesson(std::string_view text, const std::string& file) {
     top.in.name("name", lesson.name);
     if (lesson.name == "index") top.in.reject("name", "'index' is taken by the list of lessons");
     lesson.title = top.text("title");
-    lesson.chapter = top.text("chapter");
     lesson.story = top.text("story");
     lesson.settings = top.in.text_list("set");
     lesson.promises = top.texts("promises", 1, most_promises);
@@ -166,30 +206,37 @@ Lesson read_lesson(std::string_view text, const std::string& file) {
         top.in.reject("breaks",
                       fmt::format("found '{}', allowed is one of 'promises'", *lesson.breaks));
     top.in.boolean("counts_as_twice", lesson.is_break_a_duplicate);
-    top.object("predict", [&](Section& section) {
-        Lesson::Predict& predict = lesson.predict;
-        predict.setup = section.text("setup");
-        predict.question = section.text("question");
-        predict.answers = section.texts("answers", 2, most_answers);
-        section.in.number("correct", predict.correct, {1, predict.answers.size()});
-        section.in.require({"correct"});
-        predict.explanation = section.text("explanation");
-    });
-    top.object("watch", [&](Section& section) {
-        lesson.watch_text = section.text("text");
-        section.in.text_list("tables");
-        lesson.hidden_nodes = section.in.text_list("hide");
-    });
+    const bool is_challenge = version > 2 && lesson.document.find("goal") != nullptr;
+    if (is_challenge) {
+        top.object("goal", [&](Section& section) { read_goal(section, lesson); });
+    } else {
+        lesson.chapter = top.text("chapter");
+        top.object("predict", [&](Section& section) { read_predict(section, lesson.predict); });
+        top.object("prove", [&](Section& section) { read_prove(section, lesson); });
+    }
+    top.object("watch", [&](Section& section) { read_watch(section, lesson, version); });
     top.object("break", [&](Section& section) { read_break(section, lesson); });
-    top.object("prove", [&](Section& section) { read_prove(section, lesson); });
+    if (lesson.shown_code.empty()) {
+        const bool has_code =
+            std::ranges::count(processes_with_code, lesson.crash.value_or("")) > 0;
+        lesson.shown_code = {has_code ? lesson.crash.value() : "worker"};
+    }
     lesson.takeaway = top.text("takeaway");
     if (version > 1) {
         check_page_members(top);
         top.each_object("wording", [&](Section& section) { read_wording(section, lesson); });
     }
-    top.in.require({"name", "predict", "watch", "break", "prove"});
+    if (version > 2 && !is_challenge) top.object("opening", check_opening);
+    top.in.require({"name", "watch", "break"});
+    if (!is_challenge) top.in.require({"predict", "prove"});
     top.in.finish();
     return lesson;
+}
+
+bool Lesson::hides(std::string_view node) const {
+    return std::ranges::any_of(hidden_nodes, [node](const std::string& hidden) {
+        return node == hidden || node.starts_with(hidden + "-");
+    });
 }
 
 std::string CourseWords::word(const std::string& key) const {

@@ -19,7 +19,7 @@ std::span<const EmbeddedFile> embedded_lessons();
 
 namespace redeliver::explore {
 
-/// A lesson file. docs/guides/course.md describes its members.
+/// A lesson file, which holds a lesson or a challenge. docs/guides/course.md describes its members.
 struct Lesson {
     using Settings = std::vector<std::string>;
 
@@ -53,6 +53,13 @@ struct Lesson {
         std::vector<std::string> reaches;
         std::vector<scenarios::FaultVariant> only;
     };
+    /// What wins a challenge. Exactly one member is set.
+    struct Goal {
+        /// A promise that the student must break with one kill.
+        std::optional<std::string> breaks;
+        /// The start of the names of the nodes whose every crash a design must survive.
+        std::optional<std::string> survives;
+    };
     /// A promise in everyday words.
     struct Wording {
         std::string promise;
@@ -80,6 +87,8 @@ struct Lesson {
     Predict predict;
     std::string watch_text;
     std::vector<std::string> hidden_nodes;
+    /// The processes of the chat system whose code is shown: `worker`, `gateway` or `relay`.
+    std::vector<std::string> shown_code;
     std::string break_text;
     std::vector<Switch> switches;
     /// The start of the names of the nodes that the reader can crash.
@@ -88,6 +97,11 @@ struct Lesson {
     Prove prove;
     std::string takeaway;
     std::vector<Wording> wording;
+    /// Only a challenge has a goal. It has neither `predict` nor `prove`.
+    std::optional<Goal> goal;
+
+    /// Whether the picture leaves out this node.
+    bool hides(std::string_view node) const;
 };
 
 /// The texts that all lessons share, from course.json.

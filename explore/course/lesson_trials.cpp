@@ -1,18 +1,16 @@
 #include "explore/course/lesson_trials.h"
 
 #include <algorithm>
-#include <map>
 #include <set>
 #include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "explore/course/named_item.h"
 #include "explore/search/exploration.h"
 #include "explore/trial/trial.h"
 #include "scenarios/format/setting_list.h"
-#include "scenarios/json/nearest.h"
-#include "scenarios/json/parse.h"
 #include "sim/fault_table.h"
 
 namespace redeliver::explore {
@@ -42,9 +40,14 @@ public:
             for (const std::string& value : slider->values)
                 result_.slider.push_back(
                     add_story(story(lesson_.story, {slider->setting + "=" + value})));
-        prove();
+        if (lesson_.goal)
+            check_goal(*lesson_.goal);
+        else
+            prove();
         return std::move(result_);
     }
+
+    LessonTrial watched() { return result_.trials[add_story(story(lesson_.story, {}))]; }
 
 private:
     /// Counts through the combinations. Returns false after the last one.
@@ -71,44 +74,11 @@ private:
         return scenario;
     }
 
-    template <typename Items>
-    const auto& named(const Items& items, const std::string& name, std::string_view what) const {
-        std::vector<std::string_view> names;
-        for (const auto& item : items) {
-            if (item.name == name) return item;
-            names.emplace_back(item.name);
-        }
-        throw scenarios::BadInput(
-            {lesson_.file},
-            fmt::format("found the {} '{}'{}", what, name, scenarios::json::advice(name, names)));
-    }
-
-    std::string sentence_of(const Scenario& scenario, const std::string& promise) const {
-        return std::string(named(system_of(scenario).promises(), promise, "promise").promise);
-    }
-
-    /// Many crash points and switches lead to a trial that is there already.
     std::size_t add(const Scenario& scenario, scenarios::Plan plan) {
         last_ = runner_.run(scenario, plan, lesson_seed, scenarios::Level::everything);
         if (!is_conclusive(last_)) contradict("one of its trials hits a limit before it ends");
-        const auto [known, is_new] = known_.emplace(
-            std::pair(last_.fingerprint, print(system_settings(scenario))), result_.trials.size());
-        if (!is_new) return known->second;
-        const std::size_t fired = plan.faults.size() - last_.inert_faults.size();
-        LessonTrial trial{scenario, std::move(plan), last_.outcomes,
-                          {},       fired,           fate_of(last_.outcomes)};
-        for (const std::string& promise : lesson_.promises) {
-            const properties::Verdict& verdict = named(last_.verdicts, promise, "promise").verdict;
-            if (verdict.holds != Holds::violated) continue;
-            if (promise == lesson_.breaks && lesson_.is_break_a_duplicate) trial.fate = Fate::twice;
-            const bool has_subject = verdict.subject != sim::Subject::none;
-            trial.violations.push_back(
-                {promise, sentence_of(scenario, promise),
-                 has_subject ? std::string(last_.recording->text(verdict.subject)) : "",
-                 verdict.evidence, verdict.step});
-        }
-        result_.trials.push_back(std::move(trial));
-        return known->second;
+        return result_.trials.add(lesson_trial(lesson_, scenario, std::move(plan), last_),
+                                  last_.fingerprint);
     }
 
     std::size_t add_story(const Scenario& scenario) {
@@ -130,7 +100,9 @@ private:
             baseline.faults.random.clear();
             form.baseline = add(baseline, {base.messages(), {}});
             for (CrashPoint& point : crash_points(base, *lesson_.crash).points) {
-                const std::size_t trial = add(base.scenario(), {base.messages(), {point.after}});
+                Scenario crashed = baseline;
+                keep_fault_window_open(crashed, point.end);
+                const std::size_t trial = add(crashed, {base.messages(), {point.after}});
                 if (last_.inert_faults.empty()) form.crashes.push_back({std::move(point), trial});
             }
             if (form.crashes.size() > most_crashes_in_a_row) drop_repeats(form.crashes);
@@ -138,7 +110,44 @@ private:
                 contradict(fmt::format("no node whose name starts with '{}' has a step to crash at",
                                        *lesson_.crash));
         }
+        if (lesson_.goal && lesson_.goal->survives)
+            form.proof = try_every_crash(scenario, *lesson_.goal->survives);
         result_.forms.push_back(std::move(form));
+    }
+
+    /// Crashes the nodes whose names start with `nodes` before, during and after each step.
+    LessonTrials::CrashProof try_every_crash(const Scenario& scenario, const std::string& nodes) {
+        const scenarios::BaseTrial base(scenario, lesson_seed);
+        LessonTrials::CrashProof proof;
+        for (const sim::Fault& crash : every_crash(base, nodes)) {
+            const scenarios::Plan plan{base.messages(), {crash}};
+            const TrialResult result =
+                runner_.run(base.scenario(), plan, lesson_seed, scenarios::Level::everything);
+            if (!result.inert_faults.empty()) continue;
+            if (!is_conclusive(result)) contradict("a crash makes its trial hit a limit");
+            ++proof.tried;
+            if (lesson_trial(lesson_, base.scenario(), plan, result).violations.empty()) continue;
+            if (++proof.failed == 1) proof.counterexample = add(base.scenario(), plan);
+        }
+        if (proof.tried == 0)
+            contradict(
+                fmt::format("no node whose name starts with '{}' has a step to crash at", nodes));
+        return proof;
+    }
+
+    /// A challenge must be neither won from the start nor impossible. Whether a kill can break a
+    /// promise is known only when the page's kills are recorded.
+    void check_goal(const Lesson::Goal& goal) {
+        const auto is_won = [&](const LessonTrials::Form& form) {
+            return form.proof ? form.proof->failed == 0
+                              : result_.trials[form.trial].violates(goal.breaks.value());
+        };
+        if (goal.breaks && std::ranges::any_of(result_.forms, is_won))
+            contradict(fmt::format("{} breaks without the student's crash", *goal.breaks));
+        if (goal.survives && is_won(result_.forms.front()))
+            contradict("its first design already survives every crash");
+        if (goal.survives && std::ranges::none_of(result_.forms, is_won))
+            contradict("none of its designs survives every crash");
     }
 
     /// A message that is retried passes the same steps again. Such a step stays only if a crash
@@ -155,12 +164,12 @@ private:
     }
 
     void check_wrong_form() {
-        const auto& violations = result_.trials[result_.forms.front().trial].violations;
+        const LessonTrial& watched = result_.trials[result_.forms.front().trial];
+        const auto& violations = watched.violations;
         if (!lesson_.breaks && !violations.empty())
             contradict(fmt::format("the watched trial violates {}, and 'breaks' does not say so",
                                    violations.front().promise));
-        if (lesson_.breaks &&
-            std::ranges::count(violations, *lesson_.breaks, &LessonTrial::Violation::promise) == 0)
+        if (lesson_.breaks && !watched.violates(*lesson_.breaks))
             contradict(fmt::format("the watched trial does not violate {}", *lesson_.breaks));
     }
 
@@ -171,7 +180,7 @@ private:
         if (!last_.inert_faults.empty())
             contradict("a fault never fires in the right form, so it misses the dangerous moment");
         for (const std::string& path : prove.reaches)
-            if (named(last_.reached, path, "rare path").count == 0)
+            if (named_item(lesson_, last_.reached, path, "rare path").count == 0)
                 contradict(fmt::format("the right form does not reach {}", path));
 
         const auto strategy =
@@ -181,13 +190,14 @@ private:
         if (all.inconclusive > 0)
             contradict(fmt::format("{} single faults end inconclusively", all.inconclusive));
         for (const std::string& promise : prove.holds) {
-            const Holds holds = named(last_.verdicts, promise, "promise").verdict.holds;
+            const Holds holds = named_item(lesson_, last_.verdicts, promise).verdict.holds;
             if (holds != Holds::holds)
                 contradict(fmt::format("in the right form, {} is {}", promise, text(holds)));
-            if (const std::uint64_t times = named(all.promises, promise, "promise").violated)
+            if (const std::uint64_t times = named_item(lesson_, all.promises, promise).violated)
                 contradict(fmt::format("in the right form, {} of {} single faults violate {}",
                                        times, all.tried, promise));
-            result_.proof.promises.emplace_back(promise, sentence_of(repaired, promise));
+            result_.proof.promises.emplace_back(
+                promise, named_item(lesson_, system_of(repaired).promises(), promise).promise);
         }
     }
 
@@ -201,25 +211,26 @@ private:
     std::uint32_t jobs_;
     scenarios::TrialRunner runner_;
     TrialResult last_;
-    /// By fingerprint and system. The gauge and the code beside the picture show settings, even
-    /// those that change no step.
-    std::map<std::pair<std::uint64_t, std::string>, std::size_t> known_;
     LessonTrials result_;
 };
 
-}  // namespace
-
-scenarios::json::Value system_settings(const Scenario& scenario) {
-    const auto story = scenarios::json::parse(write_scenario(scenario), scenario.name);
-    const scenarios::json::Value* const system = story.find("system");
-    return system == nullptr ? scenarios::json::object_value() : *system;
+[[noreturn]] void refuse_fault(const Lesson& lesson, const sim::PlanError& error) {
+    throw scenarios::BadInput({lesson.file},
+                              fmt::format("fault {}: {}", error.fault() + 1, error.what()));
 }
+
+}  // namespace
 
 LessonTrials run_lesson(const Lesson& lesson, const FindStory& find_story, std::uint32_t jobs) try {
     return LessonRun(lesson, find_story, jobs).run();
 } catch (const sim::PlanError& error) {
-    throw scenarios::BadInput({lesson.file},
-                              fmt::format("fault {}: {}", error.fault() + 1, error.what()));
+    refuse_fault(lesson, error);
+}
+
+LessonTrial watched_trial(const Lesson& lesson, const FindStory& find_story) try {
+    return LessonRun(lesson, find_story, 1).watched();
+} catch (const sim::PlanError& error) {
+    refuse_fault(lesson, error);
 }
 
 }  // namespace redeliver::explore

@@ -5,18 +5,21 @@
 
 #include <fmt/format.h>
 
+#include "reports/course/recorded_kills.h"
+#include "reports/course/trial_picture.h"
 #include "reports/exports/exports.h"
 #include "reports/page/page_files.h"
 #include "reports/text/json_text.h"
 #include "reports/text/markup.h"
 #include "reports/text/words.h"
-#include "reports/trace/effects.h"
 
 namespace redeliver::reports {
 namespace {
 
-using explore::LessonTrial;
 using explore::LessonTrials;
+
+/// Kills fill a page only up to this size, so that it stays under 5 MB and opens at once.
+constexpr std::size_t most_page_bytes = 4'900'000;
 
 std::string course_files(std::string_view ending) {
     std::string text;
@@ -27,6 +30,16 @@ std::string course_files(std::string_view ending) {
     return text;
 }
 
+Json link_json(const explore::Lesson& lesson) {
+    const auto* const minutes = lesson.document.find("route_minutes");
+    return {{"name", lesson.name},
+            {"route_minutes", minutes ? Json::document(print(*minutes)) : Json()},
+            {"title", lesson.title},
+            {"chapter", lesson.chapter},
+            {"question", lesson.predict.question},
+            {"file", lesson.name + ".html"}};
+}
+
 Json course_json(const Course& course) {
     Json words = Json::object();
     for (const auto& [key, word] : course.words.words) words.add(key, word);
@@ -35,51 +48,21 @@ Json course_json(const Course& course) {
             {"language", course.words.language},
             {"words", words},
             {"has_playground", course.has_playground},
-            {"lessons", json_list(course.lessons, [](const explore::Lesson& lesson) {
-                 const auto* const minutes = lesson.document.find("route_minutes");
-                 return Json{{"name", lesson.name},
-                             {"route_minutes", minutes ? Json::document(print(*minutes)) : Json()},
-                             {"title", lesson.title},
-                             {"chapter", lesson.chapter},
-                             {"question", lesson.predict.question},
-                             {"file", lesson.name + ".html"}};
-             })}};
+            {"lessons", json_list(course.lessons, link_json)},
+            {"challenges", json_list(course.challenges, link_json)}};
 }
 
-Json document_json(const scenarios::json::Value& value) {
-    using Kind = scenarios::json::Value::Kind;
-    if (value.kind == Kind::text) return value.text;
-    if (value.kind == Kind::list) return json_list(value.children, document_json);
-    if (value.kind != Kind::object) return Json::document(print(value));
-    Json object = Json::object();
-    for (const auto& member : value.children) object.add(member.key, document_json(member));
-    return object;
+Json proof_json(const LessonTrials::CrashProof& proof) {
+    return {{"tried", proof.tried}, {"failed", proof.failed}, {"trial", proof.counterexample}};
 }
 
-Json trial_json(const LessonTrial& trial, const Trace& trace) {
-    const properties::Outcomes& outcomes = trial.outcomes;
-    const auto wait = outcomes.waits.percentile(100);
-    return {{"trace", Json::document(json(trace))},
-            {"system", document_json(explore::system_settings(trial.scenario))},
-            {"outcome", text(trial.fate)},
-            {"broken", json_list(trial.violations,
-                                 [](const LessonTrial::Violation& each) {
-                                     return Json{{"name", each.promise},
-                                                 {"sentence", each.sentence},
-                                                 {"subject", each.subject},
-                                                 {"evidence", each.evidence},
-                                                 {"step", each.step}};
-                                 })},
-            {"messages", outcomes.messages},
-            {"lost", outcomes.lost},
-            {"twice", outcomes.answered_twice},
-            {"redone", outcomes.worked_twice},
-            {"longest_wait_us", wait ? Json(wait->count()) : Json()},
-            {"faults_fired", trial.faults_fired}};
+Json marked_json(const MarkedCode& code) {
+    return {{"lines", code_json(code.lines)}, {"since", code.since}};
 }
 
 Json form_json(const LessonTrials::Form& form) {
     return {{"options", form.options},
+            {"proof", form.proof ? proof_json(*form.proof) : Json()},
             {"trial", form.trial},
             {"calm", form.baseline},
             {"crashes", json_list(form.crashes, [](const LessonTrials::Crash& crash) {
@@ -102,28 +85,6 @@ std::string course_page(const Course& course, const std::string& title, const Js
 
 }  // namespace
 
-Trace pictured(Trace trace) {
-    derive_drops(trace);
-    derive_effects(trace);
-    use_story_words(trace);
-    Trace kept;
-    kept.handler_lines = std::move(trace.handler_lines);
-    kept.faults = std::move(trace.faults);
-    kept.nodes = std::move(trace.nodes);
-    kept.tables = std::move(trace.tables);
-    kept.broker_clock = std::move(trace.broker_clock);
-    kept.idle_us = trace.idle_us;
-    kept.end_us = trace.end_us;
-    kept.runs = std::move(trace.runs);
-    kept.totals = std::move(trace.totals);
-    kept.steps = std::move(trace.steps);
-    std::erase_if(kept.steps, [](const TraceStep& step) {
-        return !step.is_shown && step.meaning.empty() && step.mark.empty() && step.tables.empty() &&
-               step.line.empty();
-    });
-    return kept;
-}
-
 std::string proof_command(const explore::Lesson& lesson, const std::string& story) {
     std::string command = "redeliver explore " + shell_word(story);
     bool changes_faults = false;
@@ -144,28 +105,43 @@ std::string course_index(const Course& course) {
     return course_page(course, course.words.title, {{"course", course_json(course)}});
 }
 
-std::string lesson_page(const Course& course, const explore::Lesson& lesson,
-                        const LessonTrials& trials, const std::vector<Trace>& traces,
-                        const std::string& command) {
+LessonPage lesson_page(const Course& course, const explore::Lesson& lesson,
+                       const LessonTrials& trials, const PredictedCode& code,
+                       const std::string& command) {
+    TrialPictures pictures(course.words, lesson, trials.trials[trials.forms.front().trial]);
+    std::vector<Trace> traces;
     Json all = Json::list();
-    for (std::size_t i = 0; i < traces.size(); ++i)
-        all.add(trial_json(trials.trials[i], traces[i]));
+    for (std::size_t i = 0; i < trials.trials.size(); ++i) {
+        const Trace& trace = traces.emplace_back(pictures.trace_of(trials.trials[i]));
+        Json trial = outcome_json(trials.trials[i], trace);
+        trial.add("code", pictures.code_of(trials.trials[i], trace));
+        trial.add("trace", Json::document(json(trace)));
+        all.add(trial);
+    }
     Json slider = Json::list();
     for (std::size_t i = 0; lesson.slider && i < trials.slider.size(); ++i)
         slider.add(Json{{"value", lesson.slider->values[i]}, {"trial", trials.slider[i]}});
     const Json holds = json_list(trials.proof.promises, [](const auto& promise) {
         return Json{{"name", promise.first}, {"sentence", promise.second}};
     });
-    return course_page(course, lesson.title,
-                       {{"course", course_json(course)},
-                        {"lesson", document_json(lesson.document)},
-                        {"trials", all},
-                        {"forms", json_list(trials.forms, form_json)},
-                        {"slider", slider},
-                        {"proof", Json{{"trial", trials.proof.trial},
-                                       {"faults", trials.proof.faults},
-                                       {"command", command},
-                                       {"holds", holds}}}});
+    Json data = {{"course", course_json(course)},
+                 {"lesson", document_json(lesson.document)},
+                 {"code", Json{{"course", marked_json(code.in_course)},
+                               {"route", marked_json(code.on_route)}}},
+                 {"trials", all},
+                 {"forms", json_list(trials.forms, form_json)},
+                 {"slider", slider},
+                 {"proof", Json{{"trial", trials.proof.trial},
+                                {"faults", trials.proof.faults},
+                                {"command", command},
+                                {"holds", holds}}}};
+    const std::size_t used =
+        std::min(course_page(course, lesson.title, data).size(), most_page_bytes);
+    const RecordedKills kills =
+        record_kills(lesson, trials, traces, pictures, most_page_bytes - used);
+    data.add("kills", kills.json);
+    return {course_page(course, lesson.title, data), traces.size() + kills.trials,
+            !lesson.goal || !lesson.goal->breaks || kills.broken.contains(*lesson.goal->breaks)};
 }
 
 std::string course_script() { return course_files(".js"); }

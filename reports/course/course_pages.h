@@ -5,8 +5,7 @@
 #include <vector>
 
 #include "explore/course/lesson_trials.h"
-#include "reports/text/json_text.h"
-#include "reports/trace/trace.h"
+#include "reports/course/code_lines.h"
 
 namespace redeliver::scenarios {
 /// The files of reports/course/page/.
@@ -18,21 +17,27 @@ namespace redeliver::reports {
 struct Course {
     explore::CourseWords words;
     std::vector<explore::Lesson> lessons;
+    std::vector<explore::Lesson> challenges = {};
     /// Whether playground.html lies beside the pages.
     bool has_playground = false;
 };
 
-/// Only the steps and the parts of the header that the picture draws, with their meanings.
-Trace pictured(Trace trace);
+/// A page, with the number of trials that it can show.
+struct LessonPage {
+    std::string html;
+    std::size_t trials = 0;
+    /// False for a challenge whose promise none of the recorded kills breaks.
+    bool can_be_won = true;
+};
 
 /// The command that tries every single fault on the lesson's right form. `story` is its argument.
 std::string proof_command(const explore::Lesson& lesson, const std::string& story);
 
 std::string course_index(const Course& course);
-/// `traces` has one for each trial, as `pictured` returns it.
-std::string lesson_page(const Course& course, const explore::Lesson& lesson,
-                        const explore::LessonTrials& trials, const std::vector<Trace>& traces,
-                        const std::string& command);
+/// The page of a lesson or a challenge. `command` is the one that repeats the lesson's proof.
+LessonPage lesson_page(const Course& course, const explore::Lesson& lesson,
+                       const explore::LessonTrials& trials, const PredictedCode& code,
+                       const std::string& command);
 /// course.js and course.css, which all pages share.
 std::string course_script();
 std::string course_style();

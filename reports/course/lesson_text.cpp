@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "reports/course/trial_picture.h"
 #include "reports/text/columns.h"
 #include "reports/text/paragraph.h"
 #include "reports/text/words.h"
@@ -20,16 +21,25 @@ using Wording = explore::Lesson::Wording;
 
 Tone fate_tone(Fate fate) { return fate == Fate::once ? Tone::good : Tone::bad; }
 
+std::string with_value(std::string pattern, std::string_view placeholder,
+                       const std::string& value) {
+    for (auto at = pattern.find(placeholder); at != std::string::npos;
+         at = pattern.find(placeholder, at + value.size()))
+        pattern.replace(at, placeholder.size(), value);
+    return pattern;
+}
+
 class LessonText {
 public:
     LessonText(const explore::CourseWords& words, const explore::Lesson& lesson,
                const LessonTrials& trials, const Look& look)
         : words_(words), lesson_(lesson), trials_(trials), look_(look) {}
 
-    std::string predict() const {
+    std::string predict(const MarkedCode& code) const {
         const explore::Lesson::Predict& predict = lesson_.predict;
-        std::string text = heading(1, "predict") + prose(predict.setup) + "\n";
-        text += prose(predict.question);
+        std::string text =
+            heading(1, "predict") + prose(predict.setup) + (code.lines.empty() ? "" : "\n");
+        text += listing(code) + "\n" + prose(predict.question);
         for (std::size_t i = 0; i < predict.answers.size(); ++i) {
             const std::string label = fmt::format("  {}.", i + 1);
             text += paragraph(label, label, label.size() + 1, predict.answers[i], look_);
@@ -37,7 +47,8 @@ public:
         return text;
     }
 
-    std::string watch(const Trace& trace) const {
+    std::string watch() const {
+        const Trace trace = trace_of(trials_.trials[trials_.forms.front().trial]);
         const auto count = [&](std::string TraceStep::*member, const char* value) {
             return std::ranges::count(trace.steps, value, member);
         };
@@ -46,7 +57,8 @@ public:
                                   count(&TraceStep::meaning, "delivered"),
                                   words_.word("executions"), count(&TraceStep::kind, "WorkStarted"),
                                   words_.word("effects"), count(&TraceStep::meaning, "effect")));
-        text += harm_of(trials_.trials[trials_.forms.front().trial]);
+        const std::string harm = harm_of(trials_.trials[trials_.forms.front().trial]);
+        if (!harm.empty()) text += prose(harm);
         const explore::Lesson::Predict& predict = lesson_.predict;
         return text + prose(fmt::format("{}. {} {}", predict.correct,
                                         predict.answers[predict.correct - 1], predict.explanation));
@@ -82,9 +94,10 @@ public:
         const auto& all = trials_.forms.front().crashes;
         for (std::size_t i = 0; i < std::min(all.size(), most_crashes); ++i) {
             const explore::CrashPoint& point = all[i].point;
+            const std::string key = "operation." + point.operation;
             add_row(crashes, point.actor,
                     words_.word(point.is_work ? "terminal.during" : "terminal.after") + " " +
-                        point.operation,
+                        (words_.words.contains(key) ? words_.word(key) : point.operation),
                     all[i].trial);
         }
         if (all.size() > most_crashes) crashes.add_line(std::string(ellipsis(look_.charset)));
@@ -111,6 +124,41 @@ private:
 
     std::string prose(const std::string& text) const { return paragraph("", "", 0, text, look_); }
 
+    static Trace trace_of(const LessonTrial& trial) {
+        scenarios::TrialRunner runner;
+        return pictured_trace(runner, trial);
+    }
+
+    /// A long listing would not fit on the screen, so each of its handlers becomes a paragraph.
+    std::string listing(const MarkedCode& code) const {
+        constexpr std::size_t most_lines = 13;
+        const bool is_long = code.lines.size() > most_lines;
+        std::vector<std::string> rows;
+        for (const auto& [line, change] : code.lines) {
+            const bool is_title = line.kind == model::HandlerLine::Kind::handler;
+            const std::string sign = change == CodeLine::Change::added     ? "+ "
+                                     : change == CodeLine::Change::removed ? "- "
+                                                                           : "";
+            const std::string words =
+                line.words + (line.options.empty() ? "" : " (" + line.options + ")");
+            if (is_title || rows.empty())
+                rows.push_back(words + ":");
+            else if (is_long)
+                rows.back() +=
+                    fmt::format("{} {}{}", rows.back().ends_with(':') ? "" : ";", sign, words);
+            else
+                rows.push_back(fmt::format("{:2}{:{}}{}", sign, "", 2 * line.depth, words));
+        }
+        std::string text;
+        for (const std::string& row : rows)
+            text += is_long ? paragraph("", "", 2, row, look_)
+                            : "  " + scenarios::printable(row) + "\n";
+        if (code.since)
+            text += prose(
+                with_value(words_.word("code.since"), "{number}", std::to_string(*code.since)));
+        return text;
+    }
+
     std::string label_of(const std::string& promise, const std::string& sentence) const {
         const auto found = std::ranges::find(lesson_.wording, promise, &Wording::promise);
         return found == lesson_.wording.end() ? sentence : found->label;
@@ -125,27 +173,29 @@ private:
                    broken.evidence.find(each.when) != std::string::npos;
         });
         if (found == lesson_.wording.end() || found->harm.empty()) return "";
-        constexpr std::string_view placeholder = "{message}";
-        std::string harm = found->harm;
-        for (auto at = harm.find(placeholder); at != std::string::npos;
-             at = harm.find(placeholder, at + broken.subject.size()))
-            harm.replace(at, placeholder.size(), broken.subject);
-        return prose(harm);
+        return with_value(found->harm, "{message}", broken.subject);
     }
 
     void add_row(Columns& table, const std::string& first, const std::string& second,
                  std::size_t index) const {
         const LessonTrial& trial = trials_.trials[index];
-        const bool is_broken_otherwise = trial.fate == Fate::once && !trial.violations.empty();
+        const std::size_t copies = trial.fate == Fate::twice ? most_copies(trace_of(trial)) : 0;
+        std::string outcome = words_.word(std::string(text(trial.fate)));
+        if (copies > 2)
+            outcome = with_value(words_.word("times"), "{count}", std::to_string(copies));
+        if (trial.fate == Fate::once && !trial.violations.empty())
+            outcome = words_.word("terminal.broken");
         std::vector<Cell> cells = {
             {first},
             {second},
-            {words_.word(is_broken_otherwise ? "terminal.broken" : std::string(text(trial.fate))),
-             is_broken_otherwise ? Tone::bad : fate_tone(trial.fate)}};
+            {outcome, trial.violations.empty() ? fate_tone(trial.fate) : Tone::bad}};
         if (!trial.violations.empty()) {
             const LessonTrial::Violation& broken = trial.violations.front();
-            cells.push_back({broken.subject + (broken.subject.empty() ? "" : " ") + broken.evidence,
-                             Tone::bad});
+            // The evidence counts only the copies up to the first violation.
+            const std::string harm = copies > 2 ? harm_of(trial) : "";
+            const std::string evidence =
+                broken.subject + (broken.subject.empty() ? "" : " ") + broken.evidence;
+            cells.push_back({harm.empty() ? evidence : harm, Tone::bad});
         }
         table.add(std::move(cells));
     }
@@ -165,8 +215,7 @@ private:
                 is_unreadable_send(step))
                 steps.push_back(&step);
         std::erase_if(steps, [&](const TraceStep* step) {
-            return step->kind == "Cut" || step->kind == "Healed" ||
-                   std::ranges::count(lesson_.hidden_nodes, step->actor) > 0;
+            return step->kind == "Cut" || step->kind == "Healed" || lesson_.hides(step->actor);
         });
         constexpr std::size_t most = 15;
         constexpr std::size_t last = 5;
@@ -199,10 +248,10 @@ private:
 
 std::array<std::string, 4> lesson_parts(const explore::CourseWords& words,
                                         const explore::Lesson& lesson, const LessonTrials& trials,
-                                        const Trace& watched, const std::string& command,
+                                        const MarkedCode& code, const std::string& command,
                                         const Look& look) {
     const LessonText text(words, lesson, trials, look);
-    return {text.predict(), text.watch(watched), text.break_it(), text.prove(command)};
+    return {text.predict(code), text.watch(), text.break_it(), text.prove(command)};
 }
 
 std::string crash_table(const std::string& message,

@@ -9,11 +9,10 @@
 
 namespace redeliver::reports {
 
-/// Predict, watch, break it and prove it, for a terminal. Each fits on one screen. `watched` is the
-/// trace of the first form, as `pictured` returns it.
+/// Predict, watch, break it and prove it, for a terminal. Each fits on one screen.
 std::array<std::string, 4> lesson_parts(const explore::CourseWords& words,
                                         const explore::Lesson& lesson,
-                                        const explore::LessonTrials& trials, const Trace& watched,
+                                        const explore::LessonTrials& trials, const MarkedCode& code,
                                         const std::string& command, const Look& look);
 
 /// The table of `explore --by-step`.

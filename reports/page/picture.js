@@ -36,7 +36,9 @@ class Picture {
         this.ticker = 0;
         this.onStep = options.onStep;
 
-        this.stage = new PictureStage(whole.about, this.cast, frames, this.words);
+        this.stage = new PictureStage(whole.about, this.cast, [...frames, ...(options.wiredFrames ?? [])], this.words);
+        this.overlay = options.overlay;
+        if (this.overlay) this.stage.element.append(this.overlay.element);
         this.controls = new PictureControls(this, !whole.about.is_real);
         this.listing = new PictureListing(whole.about, this.cast, this.words, code);
         const side = chart ? pictureElement("side", chart.element, this.listing.element) : this.listing.element;
@@ -161,7 +163,8 @@ class Picture {
         if (clientWidth > 0 && clientHeight > 0) {
             this.layout ??= new PictureLayout(this.cast, this.frames, this.words, getComputedStyle(root).fontFamily);
             const leastScale = isSmall ? Math.min(1, pictureSmallText / text) : 1;
-            this.stage.plan = this.layout.fit(clientWidth / text, clientHeight / text, leastScale);
+            this.stage.plan = this.layout.fit(clientWidth / text, clientHeight / text, leastScale, isNarrow);
+            this.overlay?.place(this.stage.plan);
         }
         this.draw(false);
     }

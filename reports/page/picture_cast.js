@@ -5,7 +5,11 @@
  * @typedef {{about: Record<string, any>, steps: PictureStep[]}} PictureTrace
  * @typedef {{tables?: string[], hide?: string[], words?: Record<string, string>,
  *            onStep?: (index: number) => void, code?: PictureCode, ending?: PictureEnding,
- *            chart?: PictureChart}} PictureOptions
+ *            chart?: PictureChart, overlay?: PictureOverlay, wiredFrames?: PictureFrame[]}} PictureOptions
+ *     `wiredFrames` are those of another trial, whose wires are drawn too.
+ * @typedef {object} PictureOverlay The host's own controls, which lie over the stage.
+ * @property {HTMLElement} element
+ * @property {(plan: PicturePlan) => void} place Is called whenever the boxes get new places.
  * @typedef {object} PictureChart It stands beside the stage, and follows the frames.
  * @property {HTMLElement} element
  * @property {(frames: PictureFrame[]) => PictureFrame[]} select The frames that are worth showing with it.
@@ -78,6 +82,9 @@ class PictureCast {
             ({title, isUsed}) => !this.isPipeline || isUsed || !title.startsWith("table ") || named.has(title.split(" ")[1]),
         );
         for (const table of tables) this.weighColumns(table);
+        // A worker that decides whether a message is poison compares its deliveries with a threshold.
+        if (trace.steps.some(({kind}) => kind === "Judged"))
+            for (const column of tables.flatMap(({columns}) => columns)) if (column.name === "deliveries") column.weight = 85;
         this.tables = options.tables?.length
             ? tables.filter(({title}) => options.tables.some((start) => title.startsWith(start)))
             : pictureTellingTables(tables).slice(0, this.isPipeline ? pictureMostPipelineTables : pictureMostTables);

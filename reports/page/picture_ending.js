@@ -22,6 +22,10 @@ function pictureWithEnding(frame, {pattern, tone, message = "", evidence = "", t
     const named = holding.filter(({title}) => start && title.startsWith(start));
     // A wrong effect is in a store. A message without any effect is marked where it was left behind.
     const stored = holding.filter(({node}) => cast.zones.get(node) === "store");
-    const wrong = [named, stored, holding].find(({length}) => length > 0);
+    // A service that has carried out a call twice shows the harm itself, and the rows may be right.
+    const isAtService = [...frame.nodes].some(
+        ([name, {held}]) => !cast.boxOf.get(name).tables.length && held.filter((each) => each === message).length > 1,
+    );
+    const wrong = isAtService ? named : [named, stored, holding].find(({length}) => length > 0);
     return {...frame, pattern, tone, values: {message, evidence}, wrong};
 }

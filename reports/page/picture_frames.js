@@ -96,7 +96,7 @@ class PictureFilm {
     isSilent(step) {
         if (step.kind === "Healed") return ![...this.nodes.values()].some(({isFaulty}) => isFaulty);
         const {key, values} = this.frames.at(-1) ?? {};
-        return step.kind === "RolledBack" && values?.actor === step.actor && ["work_failed", "absorbed"].includes(key);
+        return step.kind === "RolledBack" && values?.actor === step.actor && ["work_failed", "absorbed", "absorbed_retry"].includes(key);
     }
 
     /**

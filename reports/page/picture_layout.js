@@ -76,10 +76,11 @@ class PictureLayout {
      * @param {number} width
      * @param {number} height
      * @param {number} leastScale
+     * @param {boolean} isNarrow Four zones side by side would be unreadable on a phone, however low the stage is.
      * @returns {PicturePlan}
      */
-    fit(width, height, leastScale) {
-        const isUpright = width < height * 1.15;
+    fit(width, height, leastScale, isNarrow) {
+        const isUpright = isNarrow || width < height * 1.15;
         // A small system is drawn larger.
         for (const scale of [1.2, 1.1]) {
             const size = {width: width / scale, height: height / scale};

@@ -8,7 +8,7 @@
  * @property {string} words
  * @property {string} [options]
  * @property {number} [depth]
- * @property {boolean} [isChanged] Whether the reader's choice has added or changed it.
+ * @property {"added" | "removed"} [change] How it differs from the code that the reader has seen before.
  * @typedef {object} PictureCode The host's own listing, for a system that has no handlers.
  * @property {PictureLine[]} lines
  * @property {{line: string, side: string, step: number, label: string}[]} faults
@@ -79,13 +79,14 @@ class PictureListing {
     }
 
     /** @param {PictureLine} line */
-    addLine({kind, path, words, options = "", depth = 0, isChanged = false}) {
+    addLine({kind, path, words, options = "", depth = 0, change}) {
         if (kind === "handler" || this.rows.size === 0) this.element.append(pictureElement("handler"));
         const row = pictureElement("line", pictureElement("words", words), " ", pictureElement("options", options));
         Object.assign(row.dataset, {path, kind: kind ?? "step"});
         row.style.setProperty("--picture-depth", String(depth));
         row.classList.toggle("picture-nested", depth > 0);
-        row.classList.toggle("picture-edited", isChanged);
+        row.classList.toggle("picture-edited", change === "added");
+        row.classList.toggle("picture-removed", change === "removed");
         this.element.lastElementChild.append(row);
         this.rows.set(path, row);
     }

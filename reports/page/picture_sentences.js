@@ -74,11 +74,11 @@ function pictureTell(step, events, context, cast) {
     });
 
     if (pictureIsEffect(step)) {
-        const key =
-            (cast.zones.get(node) === "store" ? "effect" : "effect_here") + (context.effects > 1 ? "_again" : "");
+        const effect = kind === "ReplyStored" ? "reply_stored" : cast.zones.get(node) === "store" ? "effect" : "effect_here";
+        const key = effect + (context.effects > 1 ? "_again" : "");
         return told(key, 2, {tone: context.effects > 1 ? "bad" : "good"});
     }
-    if (meaning === "published") return told(node === actor ? "readable" : "published", 2);
+    if (meaning === "published") return told(node === actor ? "readable" : cast.isHidden(actor) ? "enqueued" : "published", 2);
     if (meaning === "delivered") {
         const from = step.delivery?.from;
         // The first delivery from another queue repeats nothing.
@@ -103,11 +103,17 @@ function pictureTell(step, events, context, cast) {
     if (kind === "Stored" && pictureSentenceOfWords.has(what)) return told(pictureSentenceOfWords.get(what), 2);
     if (what.startsWith("changed row in ") && events.length)
         return told("row_changed", 2, {values: {table: events[0].table.label}});
+    const [, judgement, detail] = (kind === "Judged" && how.match(/^((?:not )?poison): (.*)/)) || [];
+    if (judgement) return told(judgement.replace(" ", "_"), 1, {values: {detail}});
+    const [, status] = (kind === "StatusChanged" && events.length > 0 && how.match(/→ (\w+)/)) || [];
+    if (status) return told("status", 0, {values: {status}});
+    const [, original] = (mark === "absorbed" && how.match(/the key belongs to (\S+)/)) || [];
+    if (original) return told("absorbed_retry", 2, {tone: "good", values: {original}});
     if (kind === "MessageRequeued") return told("requeued", 2);
     if (kind === "Crashed") {
         // A real worker's step says "killed before", and its `how` is the whole request.
         const when = /^killed \w+$/.test(what) ? `${what.slice(7)} ${how.split(" ")[0]}` : how;
-        const key = /^(before|after|during|while|in) /.test(when) ? "crashed_how" : "crashed";
+        const key = /^(before|after|just|during|while|in) /.test(when) ? "crashed_how" : "crashed";
         return told(key, 2, {tone: "bad", values: {how: when}, moves: []});
     }
     const key = pictureSentenceOfKind.get(kind);

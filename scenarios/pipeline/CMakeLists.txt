@@ -38,6 +38,8 @@ add_folder_library(pipeline
 embed_files(redeliver_pipeline FUNCTION embedded_pipeline_stories FOLDER stories FILES
     signups.json
     signups-with-mail-keys.json
+    unique-key-misses-the-charge.json
+    key-reaches-the-charge.json
     flaky-service.json
     shop-on-kafka.json
     long-jobs-outlast-visibility.json

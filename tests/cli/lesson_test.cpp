@@ -40,9 +40,11 @@ protected:
     }
 
     /// Writes the lesson ack-first with these changes into the folder `mine`.
-    void write_lesson(const Json& changes) const {
+    void write_lesson(const Json& changes) const { write_changed("02-ack-first.json", changes); }
+
+    void write_changed(const std::string& file, const Json& changes) const {
         if (text("all/course.json").empty()) run({"course", "--copy-lessons", "all"});
-        Json lesson = Json::parse(text("all/02-ack-first.json"), nullptr, true, true);
+        Json lesson = Json::parse(text("all/" + file), nullptr, true, true);
         lesson.merge_patch(changes);
         std::filesystem::create_directories(folder_.path() / "mine");
         folder_.write("mine/lesson.json", lesson.dump());
@@ -61,6 +63,9 @@ TEST_F(Lessons, AllAreTrueAndTheirCommandsGiveTheSameCount) {
     EXPECT_GE(lessons.size(), 23U);
     for (const Json& each : lessons) {
         const Json data = data_of("site/" + each["file"].get<std::string>());
+        EXPECT_LT(text("site/" + each["file"].get<std::string>()).size(), 5'000'000U);
+        EXPECT_TRUE(data["kills"]["choices"].contains(data["forms"][0]["trial"].dump()))
+            << each["name"];
         // Two messages would be no backlog, and could not meet every safeguard.
         const bool needs_more = each["name"] == "backlog" || each["name"] == "four-promises";
         EXPECT_LE(data["trials"][0]["messages"], needs_more ? 12 : 2) << each["name"];
@@ -117,6 +122,53 @@ TEST_F(Lessons, AckLastSaysWhichSafeguardsOfAckFirstItRemoves) {
                                 HasSubstr("replies have no unique key")));
 }
 
+TEST_F(Lessons, MarkTheLinesThatChangedSinceTheLessonBefore) {
+    EXPECT_THAT(run({"lesson", "ack-last"}).out,
+                AllOf(HasSubstr("- skip if done\n"), HasSubstr("- store reply (unique key)\n"),
+                      HasSubstr("+ store reply\n"), HasSubstr("    work()\n"),
+                      HasSubstr("since lesson 2")));
+    EXPECT_THAT(run({"lesson", "publish-first"}).out,
+                AllOf(HasSubstr("gateway:\n    XADD\n    INSERT run\n"), Not(HasSubstr("since"))));
+}
+
+TEST_F(Lessons, CountTheCopiesOfADeadLetter) {
+    EXPECT_THAT(run({"lesson", "dead-letter"}).out,
+                AllOf(HasSubstr("if delivery ≥ 3 fails"), ContainsRegex("copy only +3 times")));
+}
+
+TEST_F(Lessons, OfferKillsOnlyForTheFirstSettingIfAllWouldBeTooLarge) {
+    write_changed("29-backlog.json", Json::object());
+    ASSERT_EQ(run({"course", "--lessons", "mine", "--out", "site"}).exit_code, 0);
+    const Json data = data_of("site/backlog.html");
+    EXPECT_TRUE(data["kills"]["choices"].contains(data["forms"][0]["trial"].dump()));
+    EXPECT_FALSE(data["kills"]["choices"].contains(data["forms"][1]["trial"].dump()));
+}
+
+TEST_F(Lessons, AChallengeThatIsAlreadyWonOrCannotBeWonIsNotShown) {
+    const auto expect_refusal = [&](const std::string& file, const Json& changes, int exit_code,
+                                    const std::string& reason) {
+        write_changed(file, changes);
+        const Finished course = run({"course", "--lessons", "mine", "--out", "site"});
+        EXPECT_EQ(course.exit_code, exit_code) << changes;
+        EXPECT_THAT(course.err, HasSubstr(reason));
+        EXPECT_THAT(text("site/index.html"), "");
+    };
+    const std::string by_kill = "challenge-1-lose-a-message.json";
+    const std::string by_proof = "challenge-4-survive-every-crash.json";
+    const Json rescued =
+        Json::array({"workload={\"runs\":1}", "faults.pinned=[]", "republisher.republish=by_age"});
+    expect_refusal(by_kill, {{"set", rescued}}, 1, "no kill breaks the promise");
+    expect_refusal(by_kill, {{"story", "ack-before-work"}, {"set", nullptr}}, 1,
+                   "breaks without the student's crash");
+    expect_refusal(by_proof, {{"break", {{"switches", nullptr}}}}, 1, "none of its designs");
+    expect_refusal(by_proof, {{"story", "crash-before-xack"}, {"set", rescued}}, 1,
+                   "already survives");
+    expect_refusal(by_proof, {{"goal", {{"survives", "wroker"}}}}, 1, "starts with 'wroker'");
+    expect_refusal(by_kill, {{"goal", {{"survives", "worker"}}}}, 64, "found both");
+    expect_refusal(by_kill, {{"goal", {{"breaks", "other"}}}}, 64, "/goal/breaks");
+    EXPECT_THAT(run({"lesson", "charge-twice"}).err, HasSubstr("is a challenge"));
+}
+
 TEST_F(Lessons, ListARetriedStepOnceIfItsCrashesEndAlike) {
     const std::string out = run({"lesson", "dead-letter"}).out;
     const std::size_t first = out.find("crash after SELECT run");
@@ -163,8 +215,11 @@ TEST_F(Lessons, BadInputGetsOneLine) {
     expect_line(R"({"promises": ["exactly_one_reply", "no_run_lots"]})",
                 "nearest is 'no_run_lost'");
     expect_line(R"({"set": ["workload.runs=500"]})", "allowed are at most 20");
-    expect_line(R"({"lesson": 3})", "/lesson");
+    expect_line(R"({"lesson": 4})", "/lesson");
     expect_line(R"({"lesson": 1, "wording": null})", "route_minutes");
+    expect_line(R"({"watch": {"code": ["gateway"]}})", "code");
+    expect_line(R"({"lesson": 3, "watch": {"code": ["user"]}})", "allowed are 'worker'");
+    expect_line(R"({"lesson": 3, "opening": {"text": "Look.", "stops": []}})", "/opening/stops");
     expect_line(R"({"route_minutes": 0})", "/route_minutes");
     expect_line(R"({"draws_lag": "yes"})", "/draws_lag");
     expect_line(R"({"wording": [{"promise": "no_run_lost", "label": "Kept."}]})",
@@ -179,7 +234,8 @@ TEST_F(Lessons, OfVersionOneStillOpenAndAreOnNoRoute) {
     ASSERT_EQ(course.exit_code, 0) << course.err;
     const Json data = data_of("site/ack-first.html");
     EXPECT_EQ(data["course"]["lessons"][0]["route_minutes"], nullptr);
-    EXPECT_EQ(data["trials"][0]["system"]["worker"]["acknowledge"], "before_work");
+    EXPECT_THAT(data["trials"][0]["code"].dump(), HasSubstr("early_ack"));
+    EXPECT_FALSE(data["kills"]["trials"].empty());
 }
 
 TEST_F(Lessons, CanBeTranslatedAndUseStoriesOfTheirOwn) {

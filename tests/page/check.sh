@@ -69,6 +69,7 @@ if wanted trials; then
 fi
 if wanted course; then
     node "$here/course_test.mjs" "$chromium" "$redeliver" "$judge/node_modules/axe-core/axe.min.js" course "${short[@]}"
+    node "$here/course_kill_test.mjs" "$chromium" "$redeliver" "$judge/node_modules/axe-core/axe.min.js" kills "${short[@]}"
     [[ ${2-} == --short ]] || node "$here/picture_view_test.mjs" "$chromium" "$redeliver" picture
 fi
 if wanted overviews; then

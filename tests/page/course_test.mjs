@@ -185,6 +185,14 @@ class Reader {
         await this.watch("break", index);
     }
 
+    async leaveOpening() {
+        const {opening} = this.data.lesson;
+        if (!opening) return;
+        await this.expectText(opening.text, ...opening.stops);
+        await this.look("opening");
+        await this.tab.press("ArrowRight");
+    }
+
     async predictAndWatch() {
         const {tab} = this;
         const {lesson, forms} = this.data;
@@ -269,6 +277,7 @@ class Reader {
 
     async take(name) {
         await this.open(name);
+        await this.leaveOpening();
         await this.predictAndWatch();
         await this.breakIt();
         await this.proveIt();
@@ -376,11 +385,11 @@ async function checkRoute(reader) {
     assert.equal(stops.at(-1), "four-promises");
     for (const [index, name] of stops.entries()) {
         await reader.open(name, "?route#prove");
-        const following = stops[index + 1] ? `${stops[index + 1]}.html?route` : "index.html";
+        const following = stops[index + 1] ? `${stops[index + 1]}.html?route` : "lose-a-message.html";
         assert.deepEqual(await reader.all(".closing a", `each.getAttribute("href")`), [following]);
     }
-    await reader.open("unique-key", "#prove");
-    assert.deepEqual(await reader.all(".closing a", `each.getAttribute("href")`), ["fresh-key.html"]);
+    await reader.open("charge-key", "#prove");
+    assert.deepEqual(await reader.all(".closing a", `each.getAttribute("href")`), ["mark-first.html"]);
 
     await reader.open("four-promises", "#break");
     const broken = () => reader.all(`.promises [data-outcome="broken"]`, "each.dataset.promise");
@@ -390,8 +399,44 @@ async function checkRoute(reader) {
     assert.deepEqual(await broken(), ["exactly_one_reply", order]);
     await tab.click(".option:nth-child(3)");
     assert.deepEqual(await broken(), ["no_run_lost", "exactly_one_reply", order]);
-    await tab.click(".option:nth-child(6)");
-    assert.ok((await broken()).includes("poison_is_isolated"));
+    await tab.click(".option:nth-child(4)");
+    assert.deepEqual(await broken(), ["no_run_lost", "exactly_one_reply", "poison_is_isolated", order]);
+    await tab.click(".option:nth-child(5)");
+    assert.deepEqual(await broken(), ["poison_is_isolated", order]);
+}
+
+/** A prediction shows its code, with the changes since the lesson that the reader has taken before. */
+async function checkPredictedCode(reader) {
+    const words = (selector) => reader.all(selector, "each.textContent.trim()");
+    await reader.open("ack-last");
+    assert.deepEqual(await words(".picture-removed"), ["XACK", "skip if done", "store reply unique key"]);
+    assert.deepEqual(await words(".picture-edited"), ["SELECT run", "store reply", "XACK"]);
+    await reader.open("dead-letter", "?route");
+    await reader.expectText("since lesson 4");
+    assert.deepEqual(await words(".picture-edited"), ["if delivery ≥ 3 fails:", "XADD dead", "mark as failed", "next message"]);
+    await reader.open("dead-letter");
+    await reader.expectText("since lesson 8");
+    await reader.open("publish-first");
+    assert.deepEqual(await words(".picture-line"), ["gateway", "XADD", "INSERT run", "answer the user"]);
+}
+
+/** The lesson on poison shows the count that decides, and its badge counts the dead letters. */
+async function checkPoison({tab, site}) {
+    for (const screen of [projector, phone]) {
+        const reader = new Reader(tab, site, screen);
+        await reader.open("dead-letter", "#watch");
+        await tab.press("End");
+        assert.match((await reader.all(".picture-headings", "each.textContent")).join(), /deliveries/);
+        assert.equal((await reader.all(".picture-wrong", "1")).length, 3);
+        await reader.expectText("3 times");
+    }
+}
+
+/** The first lesson opens with a message that moves, and with no word of Redis. */
+async function checkOpening(reader) {
+    await reader.open("first-message", "?route", {motion: "no-preference"});
+    assert.deepEqual(await reader.all(".letter", "each.getAnimations().map(({playState}) => playState)"), [["running"]]);
+    assert.doesNotMatch(await reader.tab.value("document.body.innerText"), /stream|key|Redis/i);
 }
 
 /** Steps through the picture, and returns the value of an expression in each frame. */
@@ -476,14 +521,16 @@ async function checkLag(reader) {
     assert.ok(frames.length < 50, `${frames.length} frames are too many to watch`);
 }
 
-/** On a phone, Break it opens with the caption, Play and every crash point on the screen. */
+/** On a phone, Break it opens with its controls and the whole picture on the screen. */
 async function checkPhone({tab, site}, name) {
     const reader = new Reader(tab, site, phone);
     await reader.open(name, "#break");
     const isSeen = `(({left, top, width, height}) => each.contains(document.elementFromPoint(left + width / 2, top + height / 2)))(
         each.getBoundingClientRect())`;
-    const seen = await reader.all(".picture-caption, .picture-play, .step", isSeen);
-    assert.deepEqual(seen, Array(2 + reader.data.forms[0].crashes.length).fill(true), name);
+    const seen = await reader.all(".picture-caption, .picture-play, .step, .switch .option, .kill:not([hidden])", isSeen);
+    assert.ok(seen.length > 4 && seen.every(Boolean), name);
+    assert.ok(await tab.value("document.documentElement.scrollHeight <= innerHeight"), `${name} scrolls`);
+    await reader.look("break");
 }
 
 /** The index leads to every lesson, the keys lead from one lesson to the next, and the address keeps the part. */
@@ -592,8 +639,10 @@ try {
     const reader = new Reader(tab, site, projector);
     await checkWords(reader);
     await checkLayout(reader);
-    if (!isShort) for (const check of [checkSaga, checkRoute, checkCode, checkEndings, checkLag]) await check(reader);
-    for (const name of isShort ? samples.slice(0, 1) : ["ack-first", "dead-letter"]) await checkPhone(reader, name);
+    const ofAllLessons = [checkSaga, checkRoute, checkCode, checkPredictedCode, checkPoison, checkOpening, checkEndings, checkLag];
+    if (!isShort) for (const check of ofAllLessons) await check(reader);
+    const route = dataOf(site, "index").course.lessons.filter(({route_minutes}) => route_minutes);
+    for (const {name} of route) await checkPhone(reader, name);
     await checkNavigation(reader);
     await checkMotion(reader);
     await checkHostileText(tab);

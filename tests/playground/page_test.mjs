@@ -241,7 +241,8 @@ const tests = {
         await until(tab, "document.body.dataset.state");
         assert.equal((await story(tab)).name, "lost-update");
         const lessons = await tab.value("playground.course.lessons");
-        assert.equal(lessons.length, readdirSync(course).filter((file) => file.endsWith(".html")).length - 2);
+        // The other pages are the index, the playground and the five challenges.
+        assert.equal(lessons.length, readdirSync(course).filter((file) => file.endsWith(".html")).length - 7);
         for (const lesson of lessons) {
             const data = readFileSync(resolve(course, `${lesson.name}.html`), "utf8").match(/id="course-data">(.*?)<\/script>/s)[1];
             const {breaks} = JSON.parse(data).lesson;

@@ -5,19 +5,22 @@
  * @typedef {{name: string, sentence: string, subject?: string, evidence?: string}} CoursePromise
  * @typedef {{
  *     trace: any, outcome: Outcome, broken: CoursePromise[], redone: number, longest_wait_us: number | null,
- *     system: Record<string, any>,
+ *     copies: number, code: PictureLine[],
  * }} Trial
  * @typedef {{actor: string, operation: string, point: "after" | "during", trial: number}} Crash
- * @typedef {{options: number[], trial: number, calm?: number, crashes?: Crash[]}} Form
+ * @typedef {{tried: number, failed: number, trial: number | null}} CrashProof `trial` is the first that fails.
+ * @typedef {{options: number[], trial: number, calm?: number, crashes?: Crash[], proof?: CrashProof}} Form
  *     One combination of the switches.
  * @typedef {{
  *     name: string, title: string, chapter: string, question: string, file: string, route_minutes: number | null,
  * }} LessonLink
  * @typedef {{promise: string, label: string, harm?: string, when?: string, table?: string}} Wording
  * @typedef {{
- *     title: string, intro: string, words: Record<string, string>, lessons: LessonLink[], has_playground: boolean,
+ *     title: string, intro: string, words: Record<string, string>, lessons: LessonLink[], challenges: LessonLink[],
+ *     has_playground: boolean,
  * }} Course
- * @typedef {{label: string, options: {label: string}[]}} Switch
+ * @typedef {{label: string, options: {label: string, set?: string[]}[]}} Switch
+ * @typedef {{lines: PictureLine[], since: number | null}} MarkedCode
  * @typedef {{
  *     name: string, title: string, chapter: string, takeaway: string,
  *     promises: string[], wording?: Wording[], lists_promises?: boolean, draws_lag?: boolean,
@@ -25,9 +28,11 @@
  *     watch: {text: string, tables?: string[], hide?: string[]},
  *     break: {text: string, switches?: Switch[], slider?: {label: string}},
  *     prove: {text: string, set?: string[], only?: string[]},
- * }} Lesson
+ *     opening?: {text: string, stops: string[]}, goal?: {breaks?: string, survives?: string, hint: string},
+ * }} Lesson A challenge has a `goal`, and neither `predict` nor `prove`.
  * @typedef {{
- *     course: Course, lesson?: Lesson, trials: Trial[], forms: Form[],
+ *     course: Course, lesson?: Lesson, trials: Trial[], forms: Form[], kills: Kills,
+ *     code: {course: MarkedCode, route: MarkedCode},
  *     slider?: {value: string, trial: number}[],
  *     proof: {trial: number, faults: number, command: string, holds: CoursePromise[]},
  * }} CourseData Only `course` is present on the index page.
@@ -117,6 +122,8 @@ function badge(outcome) {
  * @param {Trial} trial
  */
 function trialBadge(trial) {
+    if (trial.outcome === "twice" && trial.copies > 2)
+        return tag("span", {class: "badge", "data-outcome": "twice"}, say("times", {count: trial.copies}));
     return badge(trial.outcome === "once" && trial.broken.length > 0 ? "broken" : trial.outcome);
 }
 

@@ -1,16 +1,20 @@
-// Break it: each switch, crash point and slider value stands for a recorded trial, which the picture replays.
+// Break it: each switch, crash point, kill and slider value stands for a recorded trial, which the picture replays.
 
 class BreakPart {
-    /** @param {LessonPage} page */
+    /** @param {TrialPage} page */
     constructor(page) {
         this.page = page;
         this.data = page.data;
         this.content = page.data.lesson.break;
         this.form = page.data.forms[0];
-        /** @type {Crash | "none" | undefined} Undefined stands for the faults that the lesson itself injects. */
+        /** @type {{trial: number} | "none" | undefined} Undefined stands for the faults that the lesson itself injects. */
         this.crash = undefined;
         /** @type {number | undefined} The slider's position, while the picture shows one of its trials. */
         this.position = undefined;
+        /** @type {{trial: Trial, choice: KillChoice, paused: number, frames: PictureFrame[]} | undefined} */
+        this.killed = undefined;
+        /** @type {HTMLButtonElement[]} */
+        this.steps = [];
         /** @type {Set<number>} The trials of the crashes that the reader has tried. Forms of one design share them. */
         this.tried = new Set();
     }
@@ -25,7 +29,7 @@ class BreakPart {
             : undefined;
         this.result = tag("div", {class: "result", role: "status"});
         this.screen = tag("div", {class: "screen"});
-        this.noFault = button("option baseline", () => this.kill("none"), say("break.baseline"));
+        this.noFault = button("option baseline", () => this.choose("none"), say("break.baseline"));
         const tools = tag(
             "div",
             {class: "tools"},
@@ -37,9 +41,15 @@ class BreakPart {
         fill(host, tools, this.result, this.screen);
         this.drawStrip();
         this.update();
-        // The line that later shows each outcome begins with a hint.
-        const hint = tag("p", {class: "soft"}, say(this.steps.length > 0 ? "break.hint" : "break.hint_plain"));
-        fill(this.result, this.data.lesson.lists_promises ? verdict(this.trial()) : hint);
+        this.showHint();
+        if (this.data.lesson.lists_promises) this.result.prepend(verdict(this.trial()));
+    }
+
+    /** The line that later shows each outcome begins with a hint. */
+    showHint() {
+        const hasStrip = this.steps.length > 0;
+        const [withKills, without] = hasStrip ? ["kill.hint_strip", "break.hint"] : ["kill.hint", "break.hint_plain"];
+        fill(this.result, tag("p", {class: "soft"}, say(this.killChoices() ? withKills : without)));
     }
 
     /**
@@ -65,7 +75,7 @@ class BreakPart {
         this.steps = crashes.map((crash) => {
             const step = button(
                 "step",
-                () => this.kill(crash),
+                () => this.choose(crash),
                 tag("span", {}, say(`break.${crash.point}`, {operation: this.wordsOf(crash)})),
                 tag("span", {class: "unknown"}, sign("?")),
             );
@@ -83,7 +93,7 @@ class BreakPart {
     wordsOf({trial, operation}) {
         const {faults = [], handler_lines: lines = []} = this.data.trials[trial].trace.about;
         const line = lines.find((/** @type {PictureLine} */ {path}) => path === faults[0]?.place?.line);
-        return line ? (line.kind ? say("break.receive") : line.words) : operation;
+        return line ? (line.kind ? say("break.receive") : line.words) : (this.data.course.words[`operation.${operation}`] ?? operation);
     }
 
     /**
@@ -93,24 +103,87 @@ class BreakPart {
     flip(index, choice) {
         const wanted = this.form.options.with(index, choice).join();
         this.form = this.data.forms.find(({options}) => options.join() === wanted);
-        this.crash = this.position = undefined;
+        this.crash = this.position = this.killed = undefined;
         this.drawStrip();
         this.replay();
     }
 
-    /** @param {Crash | "none"} crash */
-    kill(crash) {
+    /** @param {{trial: number} | "none" | undefined} crash */
+    choose(crash) {
         this.crash = crash;
-        this.position = undefined;
-        if (crash !== "none") this.tried.add(crash.trial);
+        this.position = this.killed = undefined;
+        if (crash && crash !== "none") this.tried.add(crash.trial);
         this.replay();
+    }
+
+    /** The index of the trial in which the reader kills. Up to a crash of the strip, that is the one without faults. */
+    pausedTrial() {
+        if (this.killed) return this.killed.paused;
+        if (this.position !== undefined) return this.data.slider[this.position].trial;
+        return this.crash ? (this.form.calm ?? this.form.trial) : this.form.trial;
+    }
+
+    /** @returns {KillChoice[] | undefined} Nothing if the page has no kills for these settings. */
+    killChoices() {
+        return this.data.kills.choices[this.pausedTrial()];
+    }
+
+    /**
+     * Returns the kill of this process at the current frame, or else the key of the reason why there is none.
+     * @param {string} node
+     * @returns {KillChoice | string}
+     */
+    findKill(node) {
+        const {picture} = this.page;
+        const frame = picture.frames[picture.index];
+        if (!this.killChoices()) return "kill.first_only";
+        if (this.hasOwnCrash() && frame.clockStep >= this.ownCrashStep()) return "kill.used";
+        if (frame.nodes.get(node)?.status === "dead") return "kill.dead";
+        if (frame.key === "end") return "kill.over";
+        const position = positionOf(this.trial(), frame.clockStep);
+        return this.killChoices().find((each) => each.node === node && each.last >= position) ?? "kill.missing";
+    }
+
+    hasOwnCrash() {
+        return Boolean(this.killed) || (Boolean(this.crash) && this.crash !== "none");
+    }
+
+    /**
+     * Continues from the current frame with the trial in which this process dies at its next step.
+     * @param {string} node
+     */
+    kill(node) {
+        const choice = this.findKill(node);
+        if (typeof choice === "string") return fill(this.result, tag("p", {}, say(choice, {actor: node})));
+        const {index, speed} = this.page.picture;
+        const frames = this.killed?.frames ?? this.page.picture.frames;
+        this.killed = {trial: unpackTrial(this.data.kills, choice.trial), choice, paused: this.pausedTrial(), frames};
+        this.crash = undefined;
+        this.showOutcome();
+        this.update();
+        const {picture} = this.page;
+        picture.speed = speed;
+        picture.go(index);
+        this.killButtons.buttons.get(node).focus({preventScroll: true});
+        const crashed = this.crashFrame();
+        if (prefersStillness()) picture.go(crashed);
+        else if (crashed > index + 1) this.result.prepend(say("kill.next", {actor: node}), " ");
+        this.page.play();
+    }
+
+    /** @param {string} key */
+    handleKey(key) {
+        if (key.toLowerCase() !== "k") return false;
+        this.page.picture.pause();
+        this.killButtons.selectNext();
+        return true;
     }
 
     /** @param {number} position */
     slide(position) {
         // The slider varies the watched trial, so the switches return to their first options.
         this.form = this.data.forms[0];
-        this.crash = undefined;
+        this.crash = this.killed = undefined;
         this.position = position;
         this.drawStrip();
         this.replay();
@@ -118,17 +191,21 @@ class BreakPart {
 
     trial() {
         const {trials, slider} = this.data;
+        if (this.killed) return this.killed.trial;
         if (this.position !== undefined) return trials[slider[this.position].trial];
         if (this.crash === "none") return trials[this.form.calm];
         return trials[(this.crash ?? this.form).trial];
     }
 
     update() {
-        this.switches.forEach((element, index) =>
+        this.switches.forEach((element, index) => {
+            // A switch that only chooses the lesson's fault says nothing about a trial without that fault.
+            const settings = this.content.switches[index].options.flatMap(({set = []}) => set);
+            const isReplaced = Boolean(this.crash) && settings.every((each) => each.startsWith("faults."));
             element.querySelectorAll("button").forEach((option, choice) => {
-                option.ariaPressed = String(choice === this.form.options[index]);
-            }),
-        );
+                option.ariaPressed = String(!isReplaced && choice === this.form.options[index]);
+            });
+        });
         this.steps.forEach((step, index) => {
             const crash = this.form.crashes[index];
             step.ariaPressed = String(crash === this.crash);
@@ -136,26 +213,36 @@ class BreakPart {
         });
         this.noFault.ariaPressed = String(this.crash === "none");
         this.chart?.select(this.position);
-        this.page.draw(this.screen, this.trial());
+        const choices = this.killChoices() ?? this.data.kills.choices[this.data.forms[0].trial] ?? [];
+        this.killButtons = new KillButtons([...new Set(choices.map(({node}) => node))], (node) => this.kill(node));
+        this.page.draw(this.screen, this.trial(), {overlay: this.killButtons, wiredFrames: this.killed?.frames});
+        if (this.killed) this.screen.dataset.kill = String(this.killed.choice.trial);
+        else delete this.screen.dataset.kill;
+    }
+
+    showOutcome() {
+        const lead = this.data.lesson.lists_promises ? [] : [tag("span", {class: "soft"}, say("break.outcome")), " "];
+        fill(this.result, lead, verdict(this.trial()));
     }
 
     replay() {
-        const lead = this.data.lesson.lists_promises ? [] : [tag("span", {class: "soft"}, say("break.outcome")), " "];
-        fill(this.result, lead, verdict(this.trial()));
+        this.showOutcome();
         this.update();
-        if (this.crash && this.crash !== "none") this.skipToCrash();
-        // On a phone, the picture begins below the screen.
+        // The click has an effect at once. Playing begins with the next frame.
+        if (this.hasOwnCrash()) this.page.picture.go(this.crashFrame() - (prefersStillness() ? 0 : 1));
+        // On a small phone, the picture ends below the screen.
         this.screen.scrollIntoView({block: "nearest", behavior: prefersStillness() ? "instant" : "smooth"});
         this.page.play();
     }
 
-    /** Moves the picture to the crash, so that the click has an effect at once. */
-    skipToCrash() {
-        /** @type {{kind: string, number: number}[]} */
-        const steps = this.trial().trace.steps;
-        const crashed = steps.find(({kind}) => kind === "Crashed");
-        const {picture} = this.page;
-        // Playing begins with the next frame.
-        if (crashed) picture.go(picture.indexOfStep(crashed.number) - (prefersStillness() ? 0 : 1));
+    /** The reader's crash replaces all later faults, so it is the last one of its trial. */
+    ownCrashStep() {
+        // A message that kills its worker causes crashes too, but they name no fault.
+        const isInjected = (/** @type {PictureStep} */ {kind, how = ""}) => kind === "Crashed" && /fault \d+$/.test(how);
+        return this.trial().trace.steps.findLast(isInjected)?.number;
+    }
+
+    crashFrame() {
+        return this.page.picture.indexOfStep(this.ownCrashStep());
     }
 }

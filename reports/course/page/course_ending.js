@@ -46,6 +46,6 @@ function promiseList({broken}) {
 function verdict(trial) {
     if (courseData.lesson.lists_promises) return promiseList(trial);
     const [broken] = trial.broken;
-    const sentence = broken ? say("verdict.broken", {promise: promiseLabel(broken)}) : say("verdict.holds");
+    const sentence = broken ? say("verdict.broken", {promise: promiseLabel(broken)}) : say(trial.outcome === "once" ? "verdict.holds" : `end.${trial.outcome}`);
     return tag("p", {class: "verdict"}, trialBadge(trial), " ", sentence);
 }

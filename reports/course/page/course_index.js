@@ -76,7 +76,7 @@ function showIndex(course) {
     document.body.className = "index";
     document.body.append(
         tag("header", {}, opening, threeOutcomes()),
-        tag("main", {}, tag("ol", {class: "method"}, parts), routeSection(course), chapters),
+        tag("main", {}, tag("ol", {class: "method"}, parts), routeSection(course), challengeSection(course), chapters),
         tag("footer", {class: "soft"}, tag("p", {}, prose(say("index.keys"))), tag("p", {}, prose(say("index.real")))),
     );
 }

@@ -1,4 +1,4 @@
-// The page of a lesson: shows one part at a time, like slides, and owns the picture of that part.
+// The page of a lesson: shows one part at a time, like slides.
 
 const partNames = ["predict", "watch", "break", "prove"];
 
@@ -8,17 +8,15 @@ const partNames = ["predict", "watch", "break", "prove"];
  * @property {(key: string) => boolean} [handleKey] Returns true if the part used the key.
  */
 
-class LessonPage {
+class LessonPage extends TrialPage {
     /** @param {CourseData} data */
     constructor(data) {
-        this.data = data;
+        super(data);
         const link = data.course.lessons.find(({name}) => name === data.lesson.name);
         const lessons = isOnRoute() ? routeOf(data.course) : data.course.lessons;
         const position = lessons.indexOf(link);
         this.previousLesson = lessons[position - 1];
         this.nextLesson = lessons[position + 1];
-        /** @type {Picture | undefined} */
-        this.picture = undefined;
         this.partName = "";
         /** True while the reader is back at Predict to see the answer, so that the next part is Break it. */
         this.isCheckingAnswer = false;
@@ -31,8 +29,6 @@ class LessonPage {
             prove: new ProvePart(this),
         };
         this.links = partNames.map((name) => tag("a", {href: `#${name}`}, say(name)));
-        this.slide = tag("main", {tabindex: -1});
-        document.body.className = "lesson";
         document.body.append(this.header(data.course.lessons.indexOf(link) + 1), this.slide);
         addEventListener("hashchange", () => this.followAddress());
         addEventListener("keydown", (event) => this.handleKey(event) && event.preventDefault());
@@ -71,6 +67,7 @@ class LessonPage {
     show(name) {
         this.partName = name;
         this.isCheckingAnswer = false;
+        if (name !== "predict") this.predict.isOpening = false;
         this.links.forEach((link, index) => {
             link.ariaCurrent = partNames[index] === name ? "step" : null;
         });
@@ -97,7 +94,8 @@ class LessonPage {
 
     next() {
         const following = partNames[partNames.indexOf(this.partName) + 1];
-        if (this.partName === "watch" && this.predict.isOpen()) this.checkAnswer();
+        if (this.predict.isOpening) this.endOpening();
+        else if (this.partName === "watch" && this.predict.isOpen()) this.checkAnswer();
         else if (this.isCheckingAnswer) this.go("break");
         else if (following) this.go(following);
         else location.href = this.nextAddress();
@@ -111,7 +109,13 @@ class LessonPage {
     }
 
     nextAddress() {
-        return this.nextLesson ? lessonAddress(this.nextLesson) : "index.html";
+        const [challenge] = this.data.course.challenges;
+        return this.nextLesson ? lessonAddress(this.nextLesson) : addressWithWins(challenge?.file ?? "index.html");
+    }
+
+    endOpening() {
+        this.predict.isOpening = false;
+        this.go("predict");
     }
 
     checkAnswer() {
@@ -119,35 +123,6 @@ class LessonPage {
         this.go("predict");
         this.isCheckingAnswer = true;
         this.redraw();
-    }
-
-    /**
-     * Replaces the current picture with that of a trial.
-     * @param {HTMLElement} host
-     * @param {Trial} trial
-     * @param {(index: number) => void} [onStep]
-     */
-    draw(host, trial, onStep) {
-        const {lesson, trials, forms, course} = this.data;
-        const watched = trials[forms[0].trial];
-        this.picture?.destroy();
-        this.picture = undefined;
-        host.replaceChildren();
-        host.dataset.trial = String(trials.indexOf(trial));
-        this.picture = new Picture(host, trial.trace, {
-            tables: lesson.watch.tables,
-            hide: lesson.watch.hide,
-            words: course.words,
-            onStep,
-            code: workerCode(trial, watched),
-            ending: endingOf(trial),
-            chart: lesson.draws_lag ? new LagChart(trial, watched) : undefined,
-        });
-    }
-
-    /** Starts the picture, unless the reader has asked for less motion. */
-    play() {
-        if (!prefersStillness()) this.picture.play();
     }
 
     /**

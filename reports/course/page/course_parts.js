@@ -1,103 +1,4 @@
-// Three parts of a lesson: Predict, Watch and Prove it. The fourth is in course_break.js.
-
-/** Asks one question. The answer stays out of the page until the reader has chosen and asks for it. */
-class PredictPart {
-    /** @param {LessonPage} page */
-    constructor(page) {
-        this.page = page;
-        this.content = page.data.lesson.predict;
-        /** @type {number | undefined} */
-        this.chosen = undefined;
-        this.isRevealed = false;
-    }
-
-    /** Returns true if the reader has chosen and has not seen the answer. */
-    isOpen() {
-        return this.chosen !== undefined && !this.isRevealed;
-    }
-
-    /** @param {HTMLElement} host */
-    show(host) {
-        const {setup, question, answers} = this.content;
-        this.answers = answers.map((text, index) => this.answer(text, index));
-        this.actions = tag("div", {class: "actions", "aria-live": "polite"});
-        const asked = tag(
-            "div",
-            {},
-            !this.isRevealed && tag("p", {class: "setup"}, prose(setup)),
-            tag("h2", {id: "question"}, prose(question)),
-            this.isRevealed && this.explanation(),
-        );
-        const choices = tag("div", {class: "answers", role: "group", "aria-labelledby": "question"}, this.answers);
-        fill(host, tag("div", {class: "sheet"}, asked, tag("div", {}, choices, this.actions)));
-        this.update();
-    }
-
-    /**
-     * @param {string} text
-     * @param {number} index
-     */
-    answer(text, index) {
-        const isCorrect = this.isRevealed && index + 1 === this.content.correct;
-        const isWrong = this.isRevealed && !isCorrect && index === this.chosen;
-        const note = isCorrect ? say("predict.correct") : isWrong && say("predict.yours");
-        const element = button(
-            isCorrect ? "answer correct" : isWrong ? "answer wrong" : "answer",
-            () => this.choose(index),
-            sign(isCorrect ? "✓" : isWrong ? "✕" : String(index + 1)),
-            tag("span", {}, prose(text), note && tag("em", {}, note)),
-        );
-        element.disabled = this.isRevealed;
-        return element;
-    }
-
-    explanation() {
-        const isRight = this.chosen + 1 === this.content.correct;
-        return tag(
-            "p",
-            {class: "explanation"},
-            tag("strong", {}, say(isRight ? "predict.right" : "predict.wrong")),
-            " ",
-            prose(this.content.explanation),
-        );
-    }
-
-    /** @param {number} index */
-    choose(index) {
-        this.chosen = index;
-        this.update();
-    }
-
-    update() {
-        const {page} = this;
-        this.answers.forEach((answer, index) => (answer.ariaPressed = String(index === this.chosen)));
-        const watch = () => {
-            page.go("watch");
-            page.play();
-        };
-        if (this.chosen === undefined) fill(this.actions, tag("p", {class: "soft"}, say("predict.choose")));
-        else if (page.isCheckingAnswer)
-            fill(this.actions, button("action primary", () => page.next(), say("break"), sign("→")));
-        else
-            fill(
-                this.actions,
-                button("action primary", watch, say("predict.watch"), sign("→")),
-                !this.isRevealed && button("action reveal", () => this.reveal(), say("predict.reveal")),
-            );
-    }
-
-    reveal() {
-        this.isRevealed = true;
-        this.page.redraw();
-    }
-
-    /** @param {string} key */
-    handleKey(key) {
-        if (this.isRevealed || !/^[1-9]$/.test(key) || Number(key) > this.answers.length) return false;
-        this.choose(Number(key) - 1);
-        return true;
-    }
-}
+// Two parts of a lesson: Watch and Prove it.
 
 /** Shows the lesson's trial. Its outcome appears only at the last step. */
 class WatchPart {
@@ -122,7 +23,7 @@ class WatchPart {
         const band = tag("div", {class: "band"}, tag("p", {class: "opening"}, prose(lesson.watch.text)), ending);
         const screen = tag("div", {class: "screen"});
         fill(host, band, screen);
-        page.draw(screen, trial, (index) => band.classList.toggle("ended", index + 1 === page.picture?.length));
+        page.draw(screen, trial, {onStep: (index) => band.classList.toggle("ended", index + 1 === page.picture?.length)});
     }
 }
 
@@ -147,7 +48,7 @@ class ProvePart {
             tag("p", {}, prose(lesson.prove.text)),
             button("action replay", () => this.showTrial(host), sign("▶"), say("prove.watch")),
         );
-        const onward = page.nextLesson ? say("prove.next") : say("prove.end");
+        const onward = say(page.nextLesson ? "prove.next" : page.data.course.challenges.length ? "challenges.start" : "prove.end");
         const closing = tag(
             "div",
             {class: "closing"},
@@ -170,7 +71,7 @@ class ProvePart {
             {class: "evidence"},
             tag("p", {}, tag("strong", {class: "count"}, formatNumber(faults)), " ", say("prove.faults")),
             dots,
-            only?.length > 0 && tag("p", {class: "soft"}, say("prove.only", {faults: only.join(", ")})),
+            only?.length > 0 && tag("p", {class: "soft"}, say("prove.only", {faults: only.join(", ").replaceAll("_", " ")})),
             tag("p", {class: "soft"}, say("prove.holds")),
             tag("ul", {}, holds.map((each) => tag("li", {}, sign("✓"), tag("span", {}, promiseLabel(each))))),
         );

@@ -14,5 +14,6 @@
 
 // Runs last, when every class of the course and of the picture is defined.
 
-if (courseData.lesson) new LessonPage(courseData);
+if (courseData.lesson?.goal) new ChallengePage(courseData);
+else if (courseData.lesson) new LessonPage(courseData);
 else showIndex(courseData.course);

@@ -1,0 +1,28 @@
+#pragma once
+
+#include <cstddef>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "explore/course/lesson_trials.h"
+#include "reports/course/trial_picture.h"
+
+namespace redeliver::reports {
+
+/// The trials in which a student has killed a process. course_kill.js reads and describes `json`.
+struct RecordedKills {
+    Json json;
+    std::size_t trials = 0;
+    /// The promises that at least one of these trials violates.
+    std::set<std::string> broken;
+};
+
+/// Records the kills of every setting of the lesson. If they need more than `most_bytes`, only the
+/// first setting gets kills, and none does if even those are too many. `traces` has an entry for
+/// each trial of the lesson.
+RecordedKills record_kills(const explore::Lesson& lesson, const explore::LessonTrials& trials,
+                           const std::vector<Trace>& traces, TrialPictures& pictures,
+                           std::size_t most_bytes);
+
+}  // namespace redeliver::reports

@@ -1,0 +1,43 @@
+#pragma once
+
+#include <cstddef>
+
+#include "explore/course/trial_list.h"
+#include "explore/trial/trial.h"
+#include "reports/course/code_lines.h"
+#include "reports/text/json_text.h"
+#include "reports/trace/trace.h"
+
+/// What a lesson's page needs to know about one trial.
+namespace redeliver::reports {
+
+/// Only the steps and the parts of the header that the picture draws, with their meanings.
+Trace pictured_trace(scenarios::TrialRunner& runner, const explore::LessonTrial& trial);
+
+/// How often the most repeated effect or dead letter occurs in a pictured trace.
+std::size_t most_copies(const Trace& trace);
+
+/// How the trial ends: its outcome, its violations and its counts.
+Json outcome_json(const explore::LessonTrial& trial, const Trace& trace);
+
+Json document_json(const scenarios::json::Value& value);
+
+/// Makes the trace and the code of each trial of one lesson.
+class TrialPictures {
+public:
+    /// `words` and `lesson` must outlive this object.
+    TrialPictures(const explore::CourseWords& words, const explore::Lesson& lesson,
+                  const explore::LessonTrial& watched);
+
+    Trace trace_of(const explore::LessonTrial& trial) { return pictured_trace(runner_, trial); }
+    /// Marks the lines that the watched trial lacks. A pipeline's lines are in its trace instead.
+    Json code_of(const explore::LessonTrial& trial, const Trace& trace) const;
+
+private:
+    const explore::CourseWords& words_;
+    const explore::Lesson& lesson_;
+    scenarios::TrialRunner runner_;
+    LessonCode watched_;
+};
+
+}  // namespace redeliver::reports
