@@ -6,7 +6,7 @@ namespace redeliver::sim {
 
 void Checkpoint::save(const Arena& arena, const StackPool& stacks, const World& world) {
     const Arena::Scope outside(nullptr);
-    places_ = world.stacks_in_use();
+    places_ = world.processes().stacks_in_use();
     places_.push_back(arena.used());
     bytes_.clear();
     for (const auto place : places_) bytes_.insert(bytes_.end(), place.begin(), place.end());

@@ -35,7 +35,7 @@ void Network::on_server_gone(std::uint32_t connection, SessionNumber session) {
     if (client == nullptr || exchange.has_arrived) return;
     exchange.was_reset = true;
     if (exchange.trouble == no_step) exchange.trouble = world_.node(exchange.server).trouble;
-    world_.resume_signalled(*client);
+    world_.processes().signal_now(*client);
 }
 
 void Network::cut_off(SessionNumber session, StepNumber because) {
@@ -56,7 +56,7 @@ void Network::node_crashed(NodeId node, CrashOf of) {
 void Network::client_crashed(std::uint32_t index, CrashOf of) {
     Connection& connection = *connections_[index];
     if (connection.current != nullptr) {
-        world_.cancel(connection.current->deadline);
+        world_.loop().agenda().cancel(connection.current->deadline);
         finish(*connection.current);
     }
     while (!connection.pipelined.empty()) abandon(connection.pipelined.back()->id);
@@ -153,7 +153,8 @@ void Network::lose_server_end(std::uint32_t index, StepNumber because) {
 void Network::tell_client_gone(std::uint32_t connection, Duration after) {
     Connection& link = *connections_[connection];
     link.last_request_arrival = std::max(link.last_request_arrival, world_.now() + after);
-    world_.schedule_disconnect(link.last_request_arrival, connection, link.session);
+    world_.loop().schedule(
+        make_event(link.last_request_arrival, EventKind::disconnect, connection, link.session));
 }
 
 void Network::tell_server_gone(std::uint32_t connection, SessionNumber session) {
@@ -164,7 +165,7 @@ void Network::tell_server_gone(std::uint32_t connection, SessionNumber session) 
         arrival = std::max(arrival, link.last_reply_arrival);
         link.last_reply_arrival = arrival;
     }
-    world_.schedule_server_gone(arrival, connection, session);
+    world_.loop().schedule(make_event(arrival, EventKind::server_gone, connection, session));
 }
 
 Duration Network::farewell_latency(const Connection& connection) {
@@ -180,7 +181,7 @@ Duration Network::delay_between(NodeId one, NodeId other) {
             (longest == nullptr || delay.by > longest->by))
             longest = &delay;
     if (longest == nullptr) return {};
-    world_.note_effect(longest->fault);
+    world_.injector().table().note_effect(longest->fault);
     return longest->by;
 }
 
@@ -204,7 +205,7 @@ const Network::Wall* Network::wall_between(NodeId from, NodeId to) const {
 
 const Network::Wall* Network::wall_met(NodeId from, NodeId to) {
     const Wall* const wall = wall_between(from, to);
-    if (wall != nullptr) world_.note_effect(wall->fault);
+    if (wall != nullptr) world_.injector().table().note_effect(wall->fault);
     return wall;
 }
 

@@ -7,6 +7,19 @@
 
 namespace redeliver::sim {
 
+Duration length_of(const What& what) {
+    return std::visit(
+        [](const auto& fault) {
+            if constexpr (requires { fault.lasts; })
+                return fault.lasts;
+            else if constexpr (requires { fault.restart_after; })
+                return fault.restart_after;
+            else
+                return Duration{};
+        },
+        what);
+}
+
 bool names_node(const Fault& fault, std::string_view node) {
     if (fault.target == node) return true;
     const auto* const step = std::get_if<AtStep>(&fault.when);

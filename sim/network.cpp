@@ -32,7 +32,7 @@ ConnectionId Network::connect(NodeId client, NodeId server) {
     self.doing_phase_ = CutAt::unsent;
     Connection& connection = at(to.connection);
     if (!connection.is_open || connection.client != self.node_ ||
-        world_.faults().may_aim_at(address)) [[unlikely]]
+        world_.injector().table().may_aim_at(address)) [[unlikely]]
         return begin_at_risk(self, to);
     return allocate(connection, address).id;
 }
@@ -70,14 +70,14 @@ Network::Exchange& Network::allocate(Connection& connection, const Address& addr
         self.park();
     } else {
         const Instant arrival = arrival_of_request(exchange, {});
-        const Agenda::Ticket ticket = world_.take_ticket();
+        const Agenda::Ticket ticket = world_.loop().agenda().take_ticket();
         begin_waiting(self, exchange, timeout);
-        if (!leads(self, exchange, arrival, ticket)) self.give_way();
+        if (!try_fast_path(self, exchange, arrival, ticket)) self.give_way();
     }
     // If the client was killed, Killed is on its way and node_crashed has cleared up.
     if (!exchange.has_arrived || exchange.is_aimed_at || self.dying_) [[unlikely]]
         return conclude_at_risk(self, exchange);
-    world_.cancel(exchange.deadline);
+    world_.loop().agenda().cancel(exchange.deadline);
     self.is_doing_ = false;
     finish(exchange);
     return Fate::arrived;
@@ -90,11 +90,22 @@ Instant Network::arrival_of_request(Exchange& exchange, Duration delay) {
     return last = std::max(last, world_.now() + usual + delay);
 }
 
+void Network::schedule_arrival(Instant instant, ExchangeId id, Agenda::Ticket ticket) {
+    world_.loop().agenda().post(make_event(instant, EventKind::arrival, id.index, id.generation),
+                                ticket);
+}
+
+void Network::schedule_reply(Instant instant, const Exchange& exchange) {
+    world_.loop().agenda().schedule(
+        make_event(instant, EventKind::reply_arrival, exchange.id.index, exchange.id.generation),
+        exchange.reply_ticket);
+}
+
 void Network::begin_waiting(Process& self, Exchange& exchange, Duration timeout) {
     constexpr Duration for_ever = Duration::max() / 2;
     exchange.waiting = &self;
     exchange.waits_until = world_.now() + std::clamp(timeout, Duration{}, for_ever);
-    exchange.ticket = world_.begin_wait(self);
+    exchange.ticket = world_.processes().begin_wait(self);
     if (exchange.waits_until <= first_deadline_) [[unlikely]]
         note_early_deadline(exchange);
 }
@@ -104,13 +115,13 @@ void Network::note_early_deadline(Exchange& exchange) {
     if (!keeps_deadlines_aside_ || exchanges_.size() > most_to_look_through)
         return schedule_deadline(exchange);
     first_deadline_ = exchange.waits_until;
-    world_.note_first_deadline();
+    world_.loop().update_horizon();
 }
 
 void Network::schedule_deadline(Exchange& exchange) {
     if (!exchange.has_deadline_aside()) return;
-    exchange.deadline =
-        world_.schedule_deadline(*exchange.waiting, exchange.waits_until, exchange.ticket);
+    exchange.deadline = world_.processes().schedule_deadline(*exchange.waiting,
+                                                             exchange.waits_until, exchange.ticket);
 }
 
 void Network::look_at_deadlines(Instant next) {
@@ -127,20 +138,22 @@ void Network::look_at_deadlines(Instant next) {
 
 /// Sees to the arrival of its request, and then of the answer, as long as nothing else comes first.
 /// True when it has the answer.
-bool Network::leads(Process& self, Exchange& exchange, Instant arrival, Agenda::Ticket ticket) {
-    return world_.lead(self, [&] {
-        if (!world_.is_clear_through(arrival) || !arrives_as_usual(exchange) ||
-            !world_.go_on_to(arrival)) {
-            world_.schedule_arrival(arrival, exchange.id, ticket);
+bool Network::try_fast_path(Process& self, Exchange& exchange, Instant arrival,
+                            Agenda::Ticket ticket) {
+    return world_.fast_path().run(self, [&] {
+        if (!world_.loop().agenda().is_clear_through(arrival) || !arrives_as_usual(exchange) ||
+            !world_.fast_path().advance_to(arrival)) {
+            schedule_arrival(arrival, exchange.id, ticket);
             return false;
         }
-        exchange.is_led = true;
+        exchange.is_on_fast_path = true;
         hand_to_server(exchange);
-        exchange.is_led = false;
+        exchange.is_on_fast_path = false;
         if (exchange.place != Place::to_client) return false;
         const Instant answer = exchange.link->last_reply_arrival;
-        if (!world_.is_clear_through(answer) || !world_.go_on_to(answer)) {
-            world_.schedule_reply_arrival(answer, exchange.id, exchange.reply_ticket);
+        if (!world_.loop().agenda().is_clear_through(answer) ||
+            !world_.fast_path().advance_to(answer)) {
+            schedule_reply(answer, exchange);
             return false;
         }
         hand_to_client(exchange);
@@ -152,7 +165,7 @@ bool Network::leads(Process& self, Exchange& exchange, Instant arrival, Agenda::
     Exchange& exchange = at(id);
     if (!is_current(id) || exchange.place != Place::to_server) return;
     const bool is_at_risk =
-        exchange.is_aimed_at || !arrives_as_usual(exchange) || world_.owes_strikes();
+        exchange.is_aimed_at || !arrives_as_usual(exchange) || world_.fast_path().needs_loop();
     if (is_at_risk && holds_up_request(exchange)) return;
     hand_to_server(exchange);
 }
@@ -199,10 +212,11 @@ void Network::put_reply_on_wire(Exchange& exchange, Duration delay) {
     exchange.place = Place::to_client;
     Instant& last = exchange.link->last_reply_arrival;
     last = std::max(last, world_.now() + usual + delay);
-    if (exchange.is_led) {
-        exchange.reply_ticket = world_.take_ticket();
+    if (exchange.is_on_fast_path) {
+        exchange.reply_ticket = world_.loop().agenda().take_ticket();
     } else {
-        world_.schedule_reply_arrival(last, exchange.id);
+        world_.loop().post(
+            make_event(last, EventKind::reply_arrival, exchange.id.index, exchange.id.generation));
     }
 }
 
@@ -211,7 +225,7 @@ void Network::put_reply_on_wire(Exchange& exchange, Duration delay) {
     if (!is_current(id) || exchange.place != Place::to_client) return;
     if (exchange.waiting == nullptr) return keep_reply(exchange);
     hand_to_client(exchange);
-    world_.resume_signalled(*exchange.waiting);
+    world_.processes().signal_now(*exchange.waiting);
 }
 
 void Network::hand_to_client(Exchange& exchange) {

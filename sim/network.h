@@ -194,8 +194,8 @@ private:
         bool is_aimed_at = false;  // By a fault, at one of its points; or it may be.
         bool is_dropped = false;   // By one of them, before it is sent.
         bool has_arrived = false;
-        bool was_let_go = false;  // By its client.
-        bool is_led = false;      // Its client is waiting for the server's call to return.
+        bool was_let_go = false;       // By its client.
+        bool is_on_fast_path = false;  // Its client is waiting for the server's call to return.
         bool is_pipelined = false;
     };
     /// Where the latencies of all requests about one subject are drawn from.
@@ -218,7 +218,7 @@ private:
         Process* waiting = nullptr;     // The client, while it waits,
         Instant waits_until{};          // and until when.
         Agenda::Ticket ticket{};        // Of that deadline.
-        Agenda::Ticket reply_ticket{};  // Of an answer that was given while it was led.
+        Agenda::Ticket reply_ticket{};  // Of an answer that was given on the fast path.
         Exchange* next_free = nullptr;
         std::uint32_t dropped_by = no_fault;
 
@@ -249,7 +249,10 @@ private:
     void schedule_deadline(Exchange& exchange);
     [[gnu::noinline]] void note_early_deadline(Exchange& exchange);
     Instant arrival_of_request(Exchange& exchange, Duration delay);
-    bool leads(Process& self, Exchange& exchange, Instant arrival, Agenda::Ticket ticket);
+    void schedule_arrival(Instant instant, ExchangeId id, Agenda::Ticket ticket);
+    /// Schedules a reply that was given on the fast path, in the place that it took then.
+    [[gnu::noinline]] void schedule_reply(Instant instant, const Exchange& exchange);
+    bool try_fast_path(Process& self, Exchange& exchange, Instant arrival, Agenda::Ticket ticket);
     bool is_served(const Exchange& exchange) const;
     bool arrives_as_usual(const Exchange& exchange) const;
     void hand_to_server(Exchange& exchange);
@@ -273,6 +276,7 @@ private:
     void put_request_on_wire(Exchange& exchange);
     bool loses_request(Exchange& exchange);
     [[gnu::cold, gnu::noinline]] bool holds_up_request(Exchange& exchange);
+    bool postpones_for_pause(ExchangeId id, NodeId server_id);
     bool reached_dead_end(const Exchange& exchange);
     [[gnu::noinline]] void reply_at_risk(Exchange& exchange, std::uint64_t content);
     bool loses_reply(Exchange& exchange);

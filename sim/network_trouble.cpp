@@ -10,9 +10,11 @@ namespace redeliver::sim {
 
 [[gnu::flatten]] ExchangeId Network::begin_at_risk(Process& self, const RequestTo& to) {
     const Address address = self.doing_;
-    const bool is_aimed_at = world_.faults().aims_at(address);
+    const bool is_aimed_at = world_.injector().table().aims_at(address);
     const std::uint32_t dropped_by =
-        is_aimed_at ? world_.strike_within(self, address, Point::before_send).dropped_by : no_fault;
+        is_aimed_at
+            ? world_.injector().inject_in_process(self, address, Point::before_send).dropped_by
+            : no_fault;
     if (!at(to.connection).is_open && !reconnect(self, to, address)) return {};
     Exchange& exchange = allocate(at(to.connection), address);
     // Who borrows the connection of another node may end, or go on, while that does not.
@@ -79,8 +81,8 @@ void Network::put_request_on_wire(Exchange& exchange) {
         put(exchange, Place::gone);
     } else {
         const Duration delay = delay_between(exchange.client, exchange.server);
-        world_.schedule_arrival(arrival_of_request(exchange, delay), exchange.id,
-                                world_.take_ticket());
+        schedule_arrival(arrival_of_request(exchange, delay), exchange.id,
+                         world_.loop().agenda().take_ticket());
     }
 }
 
@@ -91,7 +93,7 @@ bool Network::loses_request(Exchange& exchange) {
                                  : wall_met(exchange.client, exchange.server);
     if (!connection.loses_requests && wall == nullptr) {
         if (!exchange.is_dropped) return false;
-        world_.note_effect(exchange.dropped_by);
+        world_.injector().table().note_effect(exchange.dropped_by);
     }
     connection.loses_requests = true;
     swallow(exchange, Swallowed::request, wall != nullptr ? wall->because : exchange.sent);
@@ -106,16 +108,25 @@ bool Network::holds_up_request(Exchange& exchange) {
     };
     if (reached_dead_end(exchange)) return ends_here();
     world_.set_cause(exchange.sent);
-    const World::Struck struck =
-        world_.strike_outside(exchange.address, exchange.client, exchange.server,
-                              Point::before_apply, World::Timing::at_once);
+    const FaultInjector::Injection injected = world_.injector().inject_at_server(
+        exchange.address, exchange.client, exchange.server, Point::before_apply);
+    world_.injector().apply_pending();
     if (exchange.place != Place::to_server) return true;  // The fault cut it off.
     if (reached_dead_end(exchange)) return ends_here();
-    if (!struck.drops_message()) return world_.postpone_if_paused(id, exchange.server);
-    world_.note_effect(struck.dropped_by);
+    if (!injected.drops_message()) return postpones_for_pause(id, exchange.server);
+    world_.injector().table().note_effect(injected.dropped_by);
     exchange.link->loses_requests = true;
-    swallow(exchange, Swallowed::request, struck.because);
+    swallow(exchange, Swallowed::request, injected.because);
     return ends_here();
+}
+
+/// A request that finds its server paused arrives again when the pause ends.
+bool Network::postpones_for_pause(ExchangeId id, NodeId server_id) {
+    Node& server = world_.at(server_id);
+    if (!server.is_paused) return false;
+    server.deferred.push_back(
+        make_event(world_.now(), EventKind::arrival, id.index, id.generation));
+    return true;
 }
 
 bool Network::reached_dead_end(const Exchange& exchange) {
@@ -142,23 +153,22 @@ void Network::reply_at_risk(Exchange& exchange, std::uint64_t content) {
 
 bool Network::loses_reply(Exchange& exchange) {
     Connection& connection = *exchange.link;
-    const World::Struck struck =
-        world_.strike_outside(exchange.address, exchange.client, exchange.server,
-                              Point::after_apply, World::Timing::after_this_event);
-    if (struck.breaks_server) {
-        exchange.trouble = struck.because;
+    const FaultInjector::Injection injected = world_.injector().inject_at_server(
+        exchange.address, exchange.client, exchange.server, Point::after_apply);
+    if (injected.breaks_server) {
+        exchange.trouble = injected.because;
         return true;
     }
     const Wall* const wall = connection.loses_replies
                                  ? wall_between(exchange.server, exchange.client)
                                  : wall_met(exchange.server, exchange.client);
     if (!connection.loses_replies && wall == nullptr) {
-        if (!struck.drops_message()) return false;
-        world_.note_effect(struck.dropped_by);
+        if (!injected.drops_message()) return false;
+        world_.injector().table().note_effect(injected.dropped_by);
     }
     connection.loses_replies = true;
     swallow(exchange, Swallowed::reply,
-            wall != nullptr ? wall->because : std::max(struck.because, exchange.replied));
+            wall != nullptr ? wall->because : std::max(injected.because, exchange.replied));
     return true;
 }
 
@@ -176,9 +186,9 @@ Fate Network::conclude_at_risk(Process& self, Exchange& exchange) {
     exchange.waiting = nullptr;
     const Fate fate = exchange.has_arrived && !self.dying_ ? Fate::arrived : Fate::lost;
     if (!self.dying_) {  // Else the trial is over.
-        world_.cancel(exchange.deadline);
+        world_.loop().agenda().cancel(exchange.deadline);
         if (fate == Fate::arrived) {
-            world_.strike_within(self, exchange.address, Point::after_reply);
+            world_.injector().inject_in_process(self, exchange.address, Point::after_reply);
         } else {
             conclude_loss(self, exchange);
         }

@@ -1,5 +1,7 @@
 // Digests of what is under way in a world, for whoever asks whether two worlds are in one state.
 
+#include "sim/outline.h"
+
 #include "sim/choices.h"
 #include "sim/world.h"
 
@@ -15,49 +17,47 @@ std::uint64_t chain(Part... parts) {
     return digest;
 }
 
-}  // namespace
-
-std::uint64_t World::outline() const {
-    std::uint64_t sum = network_.outline();
-    for (const NodeId client : network_.clients_with_deadlines_aside())
-        sum += chain(EventKind::deadline, client);
-    agenda_.for_each([&](const Agenda::Event& event) { sum += outline_of(event); });
-    for (std::uint16_t index = 0; index < nodes_.size(); ++index) sum += outline_of(NodeId{index});
-    for (std::size_t index = 0; index < faults_.size(); ++index)
-        sum += chain(11, index, faults_[index].is_spent, faults_[index].has_fired);
-    return sum;
-}
-
-std::uint64_t World::outline_of(const Agenda::Event& event) const {
-    switch (static_cast<EventKind>(event.kind)) {
+std::uint64_t outline_of_event(const World& world, const Agenda::Event& event) {
+    switch (kind_of(event)) {
     case EventKind::arrival:
-    case EventKind::reply_arrival: return 0;  // The network tells of these.
+    case EventKind::reply_arrival: return 0;  // The network's outline covers these.
     case EventKind::wake:
     case EventKind::deadline:
-    case EventKind::signal: {
-        const Process& process = *processes_[event.index];
-        if (process.is_over_ || process.wait_generation_ != event.extra) return 0;
-        return chain(event.kind, process.node_);
-    }
+    case EventKind::signal:
+        if (world.processes().is_stale(event)) return 0;
+        return chain(event.kind, world.processes().owner_of(event).node());
     case EventKind::disconnect:
     case EventKind::server_gone:
-        return chain(event.kind, network_.client_of_connection(event.index),
-                     network_.server_of_connection(event.index));
+        return chain(event.kind, world.network().client_of_connection(event.index),
+                     world.network().server_of_connection(event.index));
     case EventKind::timer:
-        if (event.extra != node(NodeId{static_cast<std::uint16_t>(event.index)}).timer_generation)
-            return 0;
+        if (event.extra != world.node(node_in(event.index)).timer_generation) return 0;
         return chain(event.kind, event.index);
     default: return chain(event.kind, event.index, event.extra);
     }
 }
 
-std::uint64_t World::outline_of(NodeId id) const {
-    const Node& each = node(id);
-    std::uint64_t digest = chain(12, id, each.is_alive, each.is_paused, each.incarnation,
-                                 each.slow_percent, each.spec.clock_offset.count(),
-                                 each.usual_drift_ppm.has_value(), each.processes.size());
-    for (const Agenda::Event& event : each.deferred) digest = mix(digest, event.kind);
+std::uint64_t outline_of_node(const Node& node) {
+    std::uint64_t digest = chain(12, node.id, node.is_alive, node.is_paused, node.incarnation,
+                                 node.slow_percent, node.spec.clock_offset.count(),
+                                 node.usual_drift_ppm.has_value(), node.processes.size());
+    for (const Agenda::Event& event : node.deferred) digest = mix(digest, event.kind);
     return digest;
+}
+
+}  // namespace
+
+std::uint64_t outline_of(const World& world) {
+    std::uint64_t sum = world.network().outline();
+    for (const NodeId client : world.network().clients_with_deadlines_aside())
+        sum += chain(EventKind::deadline, client);
+    world.loop().agenda().for_each(
+        [&](const Agenda::Event& event) { sum += outline_of_event(world, event); });
+    for (const auto& node : world.nodes_) sum += outline_of_node(*node);
+    const FaultTable& faults = world.injector().table();
+    for (std::size_t index = 0; index < faults.size(); ++index)
+        sum += chain(11, index, faults[index].is_spent, faults[index].has_fired);
+    return sum;
 }
 
 std::uint64_t Network::outline() const {

@@ -45,7 +45,7 @@ Fate Network::collect(Process& self, ExchangeId id) {
 
 void Network::abandon(ExchangeId id) {
     if (!is_current(id) || at(id).was_let_go) return;
-    world_.cancel(at(id).deadline);
+    world_.loop().agenda().cancel(at(id).deadline);
     finish_any(at(id));
 }
 

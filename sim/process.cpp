@@ -62,8 +62,8 @@ void Process::sleep_for(Duration duration) { sleep_until(now() + duration); }
 
 [[gnu::flatten]] void Process::sleep_until(Instant instant) {
     if (is_refused()) return;
-    world_.schedule_wake(*this, std::max(instant, now()));
-    if (!world_.lead_to_wake(*this)) give_way();
+    world_.processes().schedule_wake(*this, std::max(instant, now()));
+    if (!world_.fast_path().finish_sleep(*this)) give_way();
 }
 
 bool Process::wait_for_signal() {
@@ -79,7 +79,7 @@ bool Process::wait_for_signal_until(Instant deadline) {
     has_alarm_ = true;
     const bool was_signalled = park() == Wake::signal;
     has_alarm_ = false;
-    if (was_signalled) world_.cancel(handle);
+    if (was_signalled) world_.loop().agenda().cancel(handle);
     return was_signalled;
 }
 
@@ -95,18 +95,18 @@ void Process::work(OperationKind operation, Subject subject, Duration duration) 
     is_doing_ = true;
     doing_phase_ = CutAt::working;
     const Node& node = world_.node(node_);
-    const bool is_aimed_at = world_.faults().aims_at(address);
-    if (is_aimed_at) world_.strike_within(*this, address, Point::start);
-    if (node.slow_percent != 100) world_.stall(*this, node.trouble);
-    sleep_for(world_.slowed(node_, duration / 2));
-    if (is_aimed_at) world_.strike_within(*this, address, Point::middle);
-    sleep_for(world_.slowed(node_, duration - duration / 2));
-    if (is_aimed_at) world_.strike_within(*this, address, Point::end);
+    const bool is_aimed_at = world_.injector().table().aims_at(address);
+    if (is_aimed_at) world_.injector().inject_in_process(*this, address, Point::start);
+    if (node.slow_percent != 100) world_.injector().effects().stall(*this, node.trouble);
+    sleep_for(world_.injector().effects().slowed(node_, duration / 2));
+    if (is_aimed_at) world_.injector().inject_in_process(*this, address, Point::middle);
+    sleep_for(world_.injector().effects().slowed(node_, duration - duration / 2));
+    if (is_aimed_at) world_.injector().inject_in_process(*this, address, Point::end);
     is_doing_ = false;
 }
 
 void Process::die(const Crash& how) {
-    world_.crash_soon(node_, how);
+    world_.injector().crash_soon(node_, how);
     must_continue_ = true;
     park();
     ensure(false, "a process that crashes its node does not go on");
@@ -124,9 +124,19 @@ void Process::go_on() {
     current_ = outer;
 }
 
+void Process::begin_waiting() {
+    ensure(current_ == this, "only the process itself waits, and no std::thread that it started");
+    last_step_ = world_.cause();
+}
+
+void Process::end_waiting() {
+    ++wait_generation_;
+    world_.set_cause(last_step_);
+}
+
 Process::Wake Process::park() {
     if (is_refused()) return Wake::closing;
-    world_.note_waiting(*this);
+    begin_waiting();
     return give_way();
 }
 
@@ -144,7 +154,8 @@ bool Process::refuse() {
 
 Agenda::Handle Process::deadline_at(Instant instant) {
     if (dying_) return {};
-    return world_.schedule_deadline(*this, std::max(instant, now()), world_.begin_wait(*this));
+    return world_.processes().schedule_deadline(*this, std::max(instant, now()),
+                                                world_.processes().begin_wait(*this));
 }
 
 void Process::run_body(void* argument) {

@@ -54,7 +54,7 @@ public:
 
     /// The one that runs now on this thread; null outside of all.
     static Process* current() {
-        return current_ != nullptr && current_->leads_ ? nullptr : current_;
+        return current_ != nullptr && current_->is_on_fast_path_ ? nullptr : current_;
     }
     /// Whose stack this thread is on: servers and supervisors may run on that of one that waits.
     static const Process* on_stack() { return current_; }
@@ -113,7 +113,10 @@ public:
     bool is_past_stack(const void* address) const { return fiber_.is_past_stack(address); }
 
 private:
-    friend class World;
+    friend class FastPath;
+    friend class FaultEffects;
+    friend class FaultInjector;
+    friend class ProcessPool;
     friend class Network;
     friend class Killed;
 
@@ -121,6 +124,10 @@ private:
 
     /// Lets the process run until it blocks or is over.
     void go_on();
+    /// Remembers the process's last step, while other code runs.
+    void begin_waiting();
+    /// Makes that step the cause of the next, and disarms the other events that would end the wait.
+    void end_waiting();
     /// Gives control back until something wakes the process. Throws Killed when that is death.
     Wake park();
     /// The same for one that lives, runs, and has noted its last step.
@@ -149,8 +156,8 @@ private:
     bool may_close_ = false;      // It waits for nothing but a signal: it returns when asked to.
     bool must_continue_ = false;  // A strike is to be carried out; then it goes on.
     bool heeds_end_ = false;      // It asks whether to go on.
-    bool leads_ = false;          // See World::lead.
-    bool has_alarm_ = false;      // Its deadline is its own, and no request's.
+    bool is_on_fast_path_ = false;
+    bool has_alarm_ = false;  // Its deadline is its own, and no request's.
     bool is_background_ = false;
     bool returns_once_ = false;   // From what it waits for, though it is dying.
     std::uint32_t refusals_ = 0;  // Calls since it was killed.

@@ -24,7 +24,7 @@ std::uint64_t seen_in = 0;
 
 void look(int) {
     const sim::Process* const who = sim::Process::current();
-    const std::uint64_t event = who == nullptr ? 0 : who->world().events();
+    const std::uint64_t event = who == nullptr ? 0 : who->world().loop().events();
     if (who != nullptr && who == seen && event == seen_in) {
         std::fprintf(stderr,
                      "%.*s has computed for %d s without blocking. Look for a busy loop that never "
@@ -61,7 +61,7 @@ int sleepy_looks = 0;
 /// Whoever is stopped by a debugger does not wait, and neither does whoever gets no processor.
 void look_for_sleepers(int) {
     const sim::Process* const who = sim::Process::current();
-    const std::uint64_t event = who == nullptr ? 0 : who->world().events();
+    const std::uint64_t event = who == nullptr ? 0 : who->world().loop().events();
     const Pulse pulse = Pulse::now();
     constexpr std::int64_t next_to_nothing_us = 20'000;
     const bool is_asleep = who != nullptr && who == sleeper && event == asleep_in &&

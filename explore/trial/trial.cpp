@@ -161,7 +161,7 @@ sim::Ending run_to_end(sim::World& world, const Referee& referee, const Plan& pl
     constexpr std::uint64_t events_between_news = 1u << 16;
     while (true) {
         if (attendant) attendant({referee.submitted(), plan.messages.size(), world.now()});
-        if (const auto ending = world.run_for(events_between_news, referee)) return *ending;
+        if (const auto ending = world.loop().run_for(events_between_news, referee)) return *ending;
     }
 }
 
@@ -170,13 +170,13 @@ void note_end(TrialResult& result, sim::World& world, sim::Ending ending) {
     result.fingerprint = world.recorder().fingerprint();
     result.behaviour = world.recorder().behaviour();
     result.end = world.now();
-    result.repair_time = world.repair_time();
-    result.faults_cut_short = world.faults_cut_short();
-    result.events = world.events();
+    result.repair_time = world.injector().repair_time();
+    result.faults_cut_short = world.injector().faults_cut_short();
+    result.events = world.loop().events();
     result.steps = world.recorder().last();
-    result.inert_faults = world.faults().inert();
-    result.effective_faults = world.faults().effective();
-    if (const sim::Scheduler* const scheduler = world.scheduler()) {
+    result.inert_faults = world.injector().table().inert();
+    result.effective_faults = world.injector().table().effective();
+    if (const sim::Scheduler* const scheduler = world.loop().scheduler()) {
         result.picks = scheduler->picks();
         result.scheduled_steps = scheduler->steps();
     }
@@ -251,19 +251,19 @@ TrialResult TrialRunner::run(Deployment& deployment, const Scenario& scenario, c
         deployment.annotate(*result.recording);
     }
     std::unique_ptr<StateKey> key;
-    if (level == Level::branchings && world.scheduler() != nullptr) {
+    if (level == Level::branchings && world.loop().scheduler() != nullptr) {
         key = deployment.make_state_key();
         sim::ensure(key != nullptr, "a system that is explored in every order has a state key");
         world.recorder().add_sink(*key);
         const auto& picks = plan.schedule.picks;
-        world.scheduler()->watch(picks.empty() ? 1 : picks.back().branching, [&] {
+        world.loop().scheduler()->watch(picks.empty() ? 1 : picks.back().branching, [&] {
             return sim::Scheduler::Sight{world.recorder().last(), key->now()};
         });
     }
     note_end(result, world, run_to_end(world, referee, plan, kept_->attendant));
     kept_->events += result.events;
-    if (level == Level::branchings && world.scheduler() != nullptr)
-        result.branchings = world.scheduler()->branchings();
+    if (level == Level::branchings && world.loop().scheduler() != nullptr)
+        result.branchings = world.loop().scheduler()->branchings();
     if (level != Level::fingerprint)
         static_cast<Judged&>(result) = referee.judge(scenario, result.ending);
     if (level >= Level::everything)

@@ -139,16 +139,16 @@ std::optional<sim::Ending> TrialSeries::run_up_to(const sim::Fault& last, Prefix
     sim::World& world = trial_->world();
     if (prefix.checkpoint) {
         prefix.checkpoint->restore(stacks_);
-        world.replace_last_fault(last);
+        world.injector().replace_last_fault(last);
     }
-    if (!prefix.checkpoint || !world.is_before_last_fault()) {
+    if (!prefix.checkpoint || !world.injector().is_before_last_fault()) {
         begin(prefix.plan, prefix.seed);
-        world.replace_last_fault(last);
+        world.injector().replace_last_fault(last);
     }
-    const std::uint64_t from = world.events();
+    const std::uint64_t from = world.loop().events();
     events_saved_ += from;
     for (auto events = from; events < longest_prefix; ++events) {
-        if (!world.is_before_last_fault()) {
+        if (!world.injector().is_before_last_fault()) {
             prefix.reached = events;
             break;
         }
@@ -156,7 +156,7 @@ std::optional<sim::Ending> TrialSeries::run_up_to(const sim::Fault& last, Prefix
             if (!prefix.checkpoint) prefix.checkpoint.emplace();
             prefix.checkpoint->save(arena_, stacks_, world);
         }
-        if (const auto ending = world.run_for(1, trial_->referee())) return ending;
+        if (const auto ending = world.loop().run_for(1, trial_->referee())) return ending;
     }
     return {};
 }

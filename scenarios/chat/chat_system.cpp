@@ -84,10 +84,10 @@ public:
         if (ledger().submissions_under_way() > 0) return {};
         // Whoever was paused between its work and its next request has yet to do harm.
         if (ledger().is_settled() && world_->network().in_flight_about_subjects() == 0 &&
-            world_->faults().timed_left() == 0 && world_->paused_nodes() == 0)
+            world_->injector().table().timed_left() == 0 && world_->loop().paused_nodes() == 0)
             return sim::Ending::settled;
         if (now >= std::max(ledger().last_progress(), last_strike_) + quiet_ &&
-            now >= world_->repair_time() + quiet_)
+            now >= world_->injector().repair_time() + quiet_)
             return sim::Ending::quiet;
         return {};
     }
@@ -149,7 +149,7 @@ public:
     PreparedChat(const Scenario& scenario, sim::StackPool& stacks)
         : scenario_(scenario), chat_(scenario, stacks) {
         referee_.watch(chat_, scenario, {}, Referee::Judges::yes);
-        chat_.world().make_room();
+        chat_.world().preallocate();
     }
 
     void load(const Plan& plan, std::uint64_t seed) override {

@@ -124,7 +124,7 @@ void ChatWorld::load(const Plan& plan, std::uint64_t seed) {
     if (losses.database) database_.prepare_to_lose(*losses.database);
     hand_out(plan.messages);
     scenarios::arm(world_, stage_.scenario, plan);
-    world_.follow(plan.schedule);
+    world_.loop().follow(plan.schedule);
 }
 
 void ChatWorld::hand_out(const std::vector<Message>& messages) {

@@ -10,6 +10,7 @@
 #include "scenarios/story/node_names.h"
 #include "sim/choices.h"
 #include "sim/happenings.h"
+#include "sim/outline.h"
 
 namespace redeliver::scenarios {
 
@@ -263,7 +264,12 @@ std::uint64_t ChatStateKey::now() {
                    .add(run.steps)
                    .add(run.of_users)
                    .value();
-    return Digest().add(sum).add(replies_).add(models()).add(deployment_.world().outline()).value();
+    return Digest()
+        .add(sum)
+        .add(replies_)
+        .add(models())
+        .add(sim::outline_of(deployment_.world()))
+        .value();
 }
 
 }  // namespace redeliver::scenarios

@@ -30,7 +30,7 @@ bool ToldWorker::obey(std::string_view, sim::Duration lasts) {
     const auto index = static_cast<std::size_t>(node_);
     if (stage_.deployments.size() <= index) stage_.deployments.resize(index + 1);
     ++stage_.deployments[index];
-    world_.crash_soon(node_, {.of = sim::CrashOf::process, .restart_after = lasts});
+    world_.injector().crash_soon(node_, {.of = sim::CrashOf::process, .restart_after = lasts});
     return true;
 }
 

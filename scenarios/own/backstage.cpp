@@ -72,7 +72,7 @@ Backstage::Backstage(const Make& make, const scenarios::Scenario& scenario,
     plan_messages();
     world_.recorder().add_sink(*this);
     scenarios::arm(world_, scenario, plan);
-    world_.follow(plan.schedule);
+    world_.loop().follow(plan.schedule);
     on_stage.push_back(this);
 }
 

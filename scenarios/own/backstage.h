@@ -231,7 +231,7 @@ private:
     std::uint32_t series_ = 0;  // The workload series.
     ArrivalFeed arrivals_;
     Duration longest_own_work_{};
-    RetryLoops retry_loops_{arrivals_, world_.repair_time()};
+    RetryLoops retry_loops_{arrivals_, world_.injector().repair_time()};
     model::Recording* annotated_ = nullptr;
     std::vector<std::string> hidden_fields_;
     std::function<std::uint64_t()> count_repeated_work_;

@@ -174,7 +174,7 @@ Duration OwnKind::claimed_after(const Scenario& scenario) const {
     const auto deployment = deploy(calm, plan, 1, stacks, {});
     OwnReferee referee(*this);
     referee.watch(*deployment, calm, plan, scenarios::Referee::Judges::no);
-    deployment->world().run(referee);
+    deployment->world().loop().run(referee);
     return claimed_after_[scenario.settings] =
                dynamic_cast<Backstage&>(*deployment).longest_patience();
 }
@@ -189,8 +189,8 @@ OwnKind::Probed OwnKind::probe(const Scenario& scenario, const scenarios::Messag
     const auto deployment = deploy(alone, plan, 1, stacks, budget);
     OwnReferee referee(*this);
     referee.watch(*deployment, alone, plan, scenarios::Referee::Judges::no);
-    deployment->world().run(referee);
-    return {deployment->world().events(), deployment->world().recorder().last(),
+    deployment->world().loop().run(referee);
+    return {deployment->world().loop().events(), deployment->world().recorder().last(),
             dynamic_cast<Backstage&>(*deployment).last_progress()};
 }
 

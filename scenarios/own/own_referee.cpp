@@ -102,7 +102,7 @@ void OwnReferee::look_for_timers(sim::Instant now) const {
     // A sleeper is waited for only once, because it may sleep in a loop.
     if (!is_first_look || last_awake_ > progress) return;
     for (Duration sleep = nap; sleep <= longest_sleep; sleep *= 2)
-        if (backstage_->world().is_at_rest(now + sleep)) {
+        if (backstage_->world().loop().is_at_rest(now + sleep)) {
             postponed_until_ = std::max(postponed_until_, now + sleep + breather);
             return;
         }
@@ -112,10 +112,10 @@ std::optional<sim::Ending> OwnReferee::ending(sim::Instant now) const {
     if (backstage_->throws() >= enough_throws) return sim::Ending::quiet;
     if (backstage_->sent() < messages_) return {};
     const sim::Instant progress = backstage_->last_progress();
-    const sim::Instant repair_time = backstage_->world().repair_time();
+    const sim::Instant repair_time = backstage_->world().injector().repair_time();
     if (now >= std::max(progress + breather, next_look_)) {
         next_look_ = now + nap;
-        const bool is_awake = backstage_->world().is_at_rest(next_look_);
+        const bool is_awake = backstage_->world().loop().is_at_rest(next_look_);
         if (is_awake) last_awake_ = now;
         const bool is_at_rest =
             is_awake && now >= std::min(disturbed_until_, repair_time) && backlog().is_empty();

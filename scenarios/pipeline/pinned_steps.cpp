@@ -100,17 +100,19 @@ PinnedSteps::Failure PinnedSteps::before(Execution& execution) {
         sim::World& world = backstage_.world();
         const MessageId message = execution.item.message;
         execution.address = {operation, message, world.count(message, operation)};
-        if (request) world.redirect_drops(*execution.address, *request);
+        if (request) world.injector().redirect_drops(*execution.address, *request);
     }
     return fire(execution, sim::Point::before_send);
 }
 
 PinnedSteps::Failure PinnedSteps::fire(const Execution& execution, sim::Point point) {
     const std::uint32_t fired =
-        execution.address ? backstage_.world()
-                                .strike_within(*sim::Process::current(), *execution.address, point)
-                                .failed_by
-                          : sim::no_fault;
+        execution.address
+            ? backstage_.world()
+                  .injector()
+                  .inject_in_process(*sim::Process::current(), *execution.address, point)
+                  .failed_by
+            : sim::no_fault;
     if (fired != sim::no_fault) {
         const auto& fault = std::get<sim::Fail>(backstage_.plan().faults[fired].what);
         const bool repeats = fault.repeat != sim::Fail::Repeat::never;

@@ -42,7 +42,8 @@ public:
         // A request that is still waiting when a slow spell ends takes the usual time.
         const bool is_over =
             node == sim::NodeId::none || (start > now && start >= world_.node(node).slow_until);
-        const sim::Instant end = start + (is_over ? time : world_.slowed(node, time));
+        const sim::Instant end =
+            start + (is_over ? time : world_.injector().effects().slowed(node, time));
         if (performance_.capacity > 0) free_at_.push(end);
         return Served{end - now,
                       sim::chance(performance_.failures_per_million,

@@ -76,8 +76,8 @@ properties::Verdict OwnWorld::judge(std::unique_ptr<properties::Property> promis
     properties::Jury jury;
     jury.add(std::move(promise));
     jury.watch(world_.recorder());
-    world_.arm(faults_, sim::at(lasts / 2));
-    return jury.conclude(world_.run(Until(sim::at(lasts)))).front();
+    world_.injector().arm(faults_, sim::at(lasts / 2));
+    return jury.conclude(world_.loop().run(Until(sim::at(lasts)))).front();
 }
 
 sim::Subject run_in(const BrokerClient::Entry& entry) {

@@ -378,9 +378,9 @@ const std::vector<const SystemKind*>& listed_systems();
 
 /// Only an explicit `faults.until` cuts a fault short.
 inline void arm(sim::World& world, const Scenario& scenario, const Plan& plan) {
-    using enum sim::World::Repair;
-    world.arm(plan.faults, sim::at(faults_until(scenario)),
-              scenario.faults.until ? on_time : after_last_fault);
+    using enum sim::FaultInjector::Repair;
+    world.injector().arm(plan.faults, sim::at(faults_until(scenario)),
+                         scenario.faults.until ? on_time : after_last_fault);
 }
 
 model::FaultLimits fault_limits(const Scenario& scenario);

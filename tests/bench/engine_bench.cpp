@@ -70,7 +70,7 @@ class AfterEvents final : public Supervisor {
 public:
     AfterEvents(const World& world, std::uint64_t events) : world_(world), events_(events) {}
     std::optional<Ending> ending(Instant) const override {
-        if (world_.events() < events_) return {};
+        if (world_.loop().events() < events_) return {};
         return Ending::settled;
     }
 
@@ -95,7 +95,7 @@ void engine_event(benchmark::State& state) {
             });
         // The first wake of each process is not measured.
         state.ResumeTiming();
-        world->run(AfterEvents(*world, batch));
+        world->loop().run(AfterEvents(*world, batch));
         state.PauseTiming();
         world.reset();
         state.ResumeTiming();
@@ -127,7 +127,7 @@ void memory_per_sleeping_process(benchmark::State& state) {
             world.spawn(node, [process](Process& self) {
                 while (true) self.sleep_for(period(process));
             });
-        world.run(AfterEvents(world, 2 * processes));
+        world.loop().run(AfterEvents(world, 2 * processes));
         bytes = static_cast<double>(resident_bytes() - before) / processes;
     }
     state.counters["bytes/process"] = bytes;

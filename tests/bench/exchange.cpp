@@ -73,7 +73,7 @@ void run_engine(std::uint32_t requests) {
                      --supervisor.waiting;
                  });
              }});
-    world.run(supervisor);
+    world.loop().run(supervisor);
 }
 
 /// A heap and bare fibers: what has to be there in any case.

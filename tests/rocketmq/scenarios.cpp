@@ -37,7 +37,7 @@ public:
         scenario.world_.add_node({.name = "client", .boot = [&](sim::World& world, sim::NodeId id) {
                                       world.spawn(id, body);
                                   }});
-        scenario.world_.run(scenario);
+        scenario.world_.loop().run(scenario);
         scenario.world_.stop();
         fmt::print("{}: {}\n", name, scenario.outcome_);
     }

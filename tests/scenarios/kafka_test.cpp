@@ -59,7 +59,7 @@ protected:
                              stacks, {}, nullptr);
         Until until;
         until.end = sim::at(time);
-        const sim::Ending ending = trial.world().run(until);
+        const sim::Ending ending = trial.world().loop().run(until);
         EXPECT_EQ(trial.judge(ending).verdicts.front().verdict.evidence, "");  // nobody_throws
         trial.parts().front()->tables(tables);
         backlog = trial.parts().front()->backlog().value_or(model::Backlog{});

@@ -11,7 +11,7 @@ add_layer_tests(sim
         distribution_test.cpp
         disturbance_test.cpp
         fiber_test.cpp
-        leading_test.cpp
+        fast_path_test.cpp
         names_test.cpp
         network_test.cpp
         packed_rows_test.cpp

@@ -19,7 +19,7 @@ struct Clock {
         : node(world.add_node(
               {.name = "alice", .clock_offset = offset, .clock_drift_ppm = drift_ppm})) {
         world.spawn(node, [until](Process& self) { self.sleep_until(at(until)); });
-        world.run(NeverEnds{});
+        world.loop().run(NeverEnds{});
     }
 };
 

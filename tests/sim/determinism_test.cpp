@@ -112,7 +112,7 @@ TEST(World, StopsWhenItRunsOutOfSteps) {
         while (true) self.sleep_for(1ms);
     };
     EXPECT_EQ(stage.run(), Ending::out_of_steps);
-    EXPECT_EQ(stage.world.events(), 101u);
+    EXPECT_EQ(stage.world.loop().events(), 101u);
 }
 
 TEST(World, StopsWhenItRunsOutOfTime) {
@@ -140,7 +140,7 @@ TEST(World, StopsWhenItsSupervisorSaysSo) {
     stage.scripts[stage.alice] = [](Process& self) {
         while (true) self.sleep_for(300ms);
     };
-    EXPECT_EQ(stage.world.run(EndsAt{at(1s)}), Ending::settled);
+    EXPECT_EQ(stage.world.loop().run(EndsAt{at(1s)}), Ending::settled);
     EXPECT_EQ(stage.world.now(), at(1200ms));
 }
 
@@ -159,7 +159,7 @@ TEST(World, DoesNotAskItsSupervisorWhileThatHasSomethingUnfinished) {
                 if (self.now() == last) waits.left = 0;
             }
         };
-        stage.world.run(waits);
+        stage.world.loop().run(waits);
         EXPECT_EQ(stage.world.now(), at(ends));
     }
 }

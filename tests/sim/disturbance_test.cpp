@@ -14,7 +14,7 @@ using testing::IsEmpty;
 
 using Effective = std::vector<std::uint32_t>;
 
-Effective effective(const Stage& stage) { return stage.world.faults().effective(); }
+Effective effective(const Stage& stage) { return stage.world.injector().table().effective(); }
 
 // ------------------------------------------------------------------ half-open connections
 
@@ -242,7 +242,7 @@ TEST(Effect, OfSlownessIsThatSomeWorkTookLonger) {
 TEST(Effect, IsNoneOfWhatNeverFired) {
     Stage stage;
     stage.run({while_asking(Point::before_send, Crash{})});
-    EXPECT_THAT(stage.world.faults().inert(), ElementsAre(0));
+    EXPECT_THAT(stage.world.injector().table().inert(), ElementsAre(0));
     EXPECT_THAT(effective(stage), IsEmpty());
 }
 

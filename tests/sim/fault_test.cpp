@@ -34,7 +34,7 @@ TEST_P(FaultWhileAsking, DoesExactlyThis) {
     EXPECT_EQ(stage.log, GetParam().alice);
     EXPECT_EQ(stage.echo.log, GetParam().broker);
     EXPECT_EQ(stage.record.all<FaultFired>().size(), 1u);
-    EXPECT_THAT(stage.world.faults().inert(), IsEmpty());
+    EXPECT_THAT(stage.world.injector().table().inert(), IsEmpty());
 }
 
 const Crash crash{.of = CrashOf::process, .restart_after = 2s};
@@ -253,7 +253,7 @@ TEST_P(FaultWhileWorking, DoesExactlyThis) {
     stage.run({{.when = AtStep{.operation = "toil", .subject = "run-1", .point = GetParam().point},
                 .what = GetParam().what}});
     EXPECT_EQ(stage.log, GetParam().log);
-    EXPECT_THAT(stage.world.faults().inert(), IsEmpty());
+    EXPECT_THAT(stage.world.injector().table().inert(), IsEmpty());
 }
 
 const Slow slow{.percent = 400, .lasts = 1s};
@@ -310,7 +310,7 @@ TEST(Fault, ThatWaitsForAnotherPerformerIsInert) {
     stage.run(
         {{.when = AtStep{.operation = "ask", .subject = "run-1", .node = "carol"}, .what = crash}});
     EXPECT_THAT(stage.log, ElementsAre("2ms gets 7"));
-    EXPECT_THAT(stage.world.faults().inert(), ElementsAre(0));
+    EXPECT_THAT(stage.world.injector().table().inert(), ElementsAre(0));
 }
 
 TEST(Fault, ThatWaitsForItsPerformerFires) {
@@ -357,7 +357,7 @@ TEST(Heal, LapsesWhatHasNotFired) {
          {.when = AtStep{.operation = "ask", .subject = "run-1", .occurrence = 2}, .what = crash}},
         20ms);
     EXPECT_EQ(stage.record.only<Healed>().as<Healed>()->lapsed, 2u);
-    EXPECT_THAT(stage.world.faults().inert(), ElementsAre(0, 2));
+    EXPECT_THAT(stage.world.injector().table().inert(), ElementsAre(0, 2));
     EXPECT_THAT(stage.record.all<Crashed>(), IsEmpty());
 }
 

@@ -33,10 +33,10 @@ public:
     }
 
     Scheduler* run(const Schedule& schedule) {
-        stage_.world.arm({}, at(no_faults_after));
-        stage_.world.follow(schedule);
-        stage_.world.run(NeverEnds{});
-        return stage_.world.scheduler();
+        stage_.world.injector().arm({}, at(no_faults_after));
+        stage_.world.loop().follow(schedule);
+        stage_.world.loop().run(NeverEnds{});
+        return stage_.world.loop().scheduler();
     }
 
     /// What the broker applied: alice's questions are 1, 2, …, carol's 101, 102, ….
@@ -97,7 +97,7 @@ TEST(Schedule, DelaysWhatIsOvertakenToTheInstantOfWhatOvertakesIt) {
         self.sleep_for(13ms);
         stage.say(self, "carol");
     };
-    stage.world.follow({.slack = 5ms, .order = {"carol", "alice"}});
+    stage.world.loop().follow({.slack = 5ms, .order = {"carol", "alice"}});
     stage.run();
 
     EXPECT_THAT(log, ElementsAre("13ms carol", "13ms alice"));
@@ -113,7 +113,7 @@ TEST(Schedule, DoesNotReachBeyondTheSlack) {
         self.sleep_for(16ms);
         stage.say(self, "carol");
     };
-    stage.world.follow({.slack = 5ms, .order = {"carol", "alice"}});
+    stage.world.loop().follow({.slack = 5ms, .order = {"carol", "alice"}});
     stage.run();
 
     EXPECT_THAT(stage.log, ElementsAre("10ms alice", "16ms carol"));
@@ -129,7 +129,7 @@ TEST(Schedule, NeverDelaysADeadline) {
     };
     // Whatever is asked for after the first branching point, at which both processes start: it can
     // be exchanged only with what comes after the deadline.
-    stage.world.follow({.slack = 5ms, .picks = {{.branching = 2}, {.branching = 3}}});
+    stage.world.loop().follow({.slack = 5ms, .picks = {{.branching = 2}, {.branching = 3}}});
     stage.run();
 
     ASSERT_EQ(stage.record.all<Lost>().size(), 1u);

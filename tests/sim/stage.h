@@ -171,8 +171,8 @@ public:
     }
 
     Ending run(const FaultPlan& plan = {}, Duration faults_until = no_faults_after) {
-        world.arm(plan, at(faults_until));
-        return world.run(NeverEnds{});
+        world.injector().arm(plan, at(faults_until));
+        return world.loop().run(NeverEnds{});
     }
 };
 

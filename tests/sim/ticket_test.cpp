@@ -58,8 +58,8 @@ protected:
             if (in.node(node).incarnation == 0) in.spawn(node, client);
         };
         world.add_node({.name = "client", .boot = boot});
-        world.arm(faults, at(10s));
-        world.run(Never());
+        world.injector().arm(faults, at(10s));
+        world.loop().run(Never());
     }
 
     static When at_request(std::uint32_t occurrence, Point point) {
@@ -124,7 +124,7 @@ TEST_F(Pipelining, AFaultChoosesItsTargetWhenItFires) {
     world.add_selector("busy", [this] { return seen.size() == 2 ? server : NodeId::none; });
     run({{AtInstant{at(5ms)}, Crash{}, "busy"}, {AtInstant{at(16ms)}, Crash{}, "busy"}});
     EXPECT_THAT(replies, ElementsAre(2, -1, -1));
-    EXPECT_THAT(world.faults().inert(), ElementsAre(0));
+    EXPECT_THAT(world.injector().table().inert(), ElementsAre(0));
 }
 
 TEST_F(Pipelining, APartitionCanIsolateANode) {

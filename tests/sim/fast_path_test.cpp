@@ -9,7 +9,7 @@
 #include "tests/sim/stage.h"
 
 namespace redeliver::sim {
-namespace leading_test {
+namespace fast_path_test {
 
 using namespace stage;
 using testing::ElementsAre;
@@ -64,35 +64,35 @@ struct Play {
                 self.sleep_for(rests);
             }
         };
-        stage.world.arm(plan, at(100ms));
+        stage.world.injector().arm(plan, at(100ms));
         Asked asked;
         asked.ends_at = ends_at;
         const Ending ending = run(stage.world, asked);
         const auto all = std::tuple(static_cast<int>(ending), stage.world.recorder().fingerprint(),
-                                    stage.world.events(), asked.instants);
+                                    stage.world.loop().events(), asked.instants);
         stage.world.stop();
         return all;
     }
 };
 
-Ending at_once(World& world, const Supervisor& supervisor) { return world.run(supervisor); }
+Ending at_once(World& world, const Supervisor& supervisor) { return world.loop().run(supervisor); }
 
-RC_GTEST_PROP(Leading, ComesToWhatOneEventAtATimeDoes, ()) {
+RC_GTEST_PROP(TheFastPath, GivesTheSameStepsAsOneEventAtATime, ()) {
     const Play play;
     const bool is_same = play.seen(at_once) == play.seen([](World& world, const Supervisor& asked) {
         for (std::uint64_t events = 0;; ++events) {
-            RC_ASSERT(world.events() == events);
-            if (const auto ending = world.run_for(1, asked)) return *ending;
+            RC_ASSERT(world.loop().events() == events);
+            if (const auto ending = world.loop().run_for(1, asked)) return *ending;
         }
     });
     RC_ASSERT(is_same);
 }
 
-RC_GTEST_PROP(Leading, ComesToWhatAScheduleDoesThatSeesEveryDeadline, ()) {
+RC_GTEST_PROP(TheFastPath, GivesTheSameStepsAsAScheduleThatSeesEveryDeadline, ()) {
     const Play play;
     const bool is_same = play.seen(at_once) == play.seen([](World& world, const Supervisor& asked) {
-        world.follow({.slack = 1us});
-        return world.run(asked);
+        world.loop().follow({.slack = 1us});
+        return world.loop().run(asked);
     });
     RC_ASSERT(is_same);
 }
@@ -105,7 +105,7 @@ struct Broken : Service {
     void on_disconnect(SessionNumber) override {}
 };
 
-TEST(Leading, LetsNoClientCatchWhatItsServerThrows) {
+TEST(TheFastPath, LetsNoClientCatchWhatItsServerThrows) {
     Broken broken;
     Stage stage;
     const NodeId server = stage.world.add_node({.name = "broken", .service = &broken});
@@ -122,7 +122,7 @@ TEST(Leading, LetsNoClientCatchWhatItsServerThrows) {
     EXPECT_THAT(stage.log, ElementsAre());
 }
 
-TEST(Leading, StillNamesWhoseStackOverflows) {
+TEST(TheFastPath, StillNamesWhoseStackOverflows) {
     struct Greedy : Broken {
         void on_request(ExchangeId id) override {
             volatile char frame[4096] = {};
@@ -140,7 +140,7 @@ TEST(Leading, StillNamesWhoseStackOverflows) {
     EXPECT_DEATH(stage.run(), "alice overflowed its stack|stack-overflow");
 }
 
-TEST(Leading, LetsAnAnswerWaitAtThePausedNodeWhoseConnectionWasBorrowed) {
+TEST(TheFastPath, LetsAnAnswerWaitAtThePausedNodeWhoseConnectionWasBorrowed) {
     Stage stage;
     stage.scripts[stage.carol] = [&](Process& self) {
         self.sleep_for(10ms);
@@ -193,5 +193,5 @@ TEST(Deadline, ComesAfterItsRequestOfTheSameInstant) {
     EXPECT_NE(stage.record.only<Replied>().number, no_step);
 }
 
-}  // namespace leading_test
+}  // namespace fast_path_test
 }  // namespace redeliver::sim

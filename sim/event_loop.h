@@ -1,0 +1,123 @@
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
+#include "sim/agenda.h"
+#include "sim/event.h"
+#include "sim/happenings.h"
+#include "sim/node.h"
+#include "sim/scheduler.h"
+
+namespace redeliver::sim {
+
+class World;
+
+/// Decides when a trial is over. The event loop asks it after every event.
+class Supervisor {
+public:
+    virtual ~Supervisor() = default;
+    virtual std::optional<Ending> ending(Instant now) const = 0;
+
+    /// Saves most calls of `ending`: the trial cannot end before `until` while `*count` is above
+    /// zero. The count is typically that of unfinished messages.
+    struct Unfinished {
+        Instant until = Instant::min();
+        const std::uint64_t* count = nullptr;
+    };
+    virtual Unfinished unfinished() const { return {}; }
+};
+
+/// A trial that exceeds one of these limits ends without a verdict.
+struct Budget {
+    std::uint64_t events = 50'000'000;
+    Duration time = std::chrono::hours{24 * 365};
+};
+
+/// Owns the simulated clock and the agenda of future events. It takes the earliest event, moves the
+/// clock to it, and hands it to a process, the network, a service or the fault injector. Nothing
+/// else runs meanwhile, so a trial needs no locks and has no races of its own.
+class EventLoop {
+public:
+    EventLoop(World& world, const Budget& budget) : world_(world), budget_(budget) {}
+
+    /// Reorders events that are due at almost the same time, as the schedule says. Call this before
+    /// `run`. Without a schedule, events run in the order of the agenda.
+    void follow(const Schedule& schedule);
+    /// Returns null if events run in the order of the agenda.
+    Scheduler* scheduler() { return scheduler_ ? &*scheduler_ : nullptr; }
+
+    /// Runs until the supervisor ends the trial, the budget is spent, or no event is left.
+    Ending run(const Supervisor& supervisor);
+    /// Like `run`, but returns nothing after so many events. A later call continues the trial.
+    std::optional<Ending> run_for(std::uint64_t events, const Supervisor& supervisor);
+
+    Instant now() const { return now_; }
+    /// The number of events that have run.
+    std::uint64_t events() const { return events_; }
+    std::size_t paused_nodes() const { return paused_nodes_; }
+    /// Whether all nodes are running, only polls are on the network, no timed fault is left, and no
+    /// foreground process sleeps or waits for an alarm beyond `until`.
+    bool is_at_rest(Instant until) const;
+
+    // The other parts of the engine call the rest.
+
+    Agenda& agenda() { return agenda_; }
+    const Agenda& agenda() const { return agenda_; }
+    /// Adds an event that can be cancelled.
+    Agenda::Handle schedule(const Agenda::Event& event) { return agenda_.schedule(event); }
+    /// Adds an event that is due soon and is never cancelled. That is cheaper than `schedule`.
+    void post(const Agenda::Event& event) { agenda_.post(event, agenda_.take_ticket()); }
+    /// Replaces the node's one timer. `Instant::max()` cancels it.
+    void move_timer(Node& node, Instant wanted);
+    /// The network keeps the deadlines of requests off the agenda, because nearly all replies come
+    /// in time. It calls this when its first deadline changes, so that the loop stops there.
+    [[gnu::noinline]] void update_horizon();
+
+    /// The events of a paused node wait in `Node::deferred`.
+    void set_paused(Node& node, bool is_paused);
+    /// Runs an event now, without the fast path. It is not counted, and the clock does not move.
+    [[gnu::noinline]] void handle(const Agenda::Event& event);
+
+    /// Asks the supervisor, unless it has said that the trial cannot end yet.
+    bool is_over() {
+        if (now_ < unfinished_.until && *unfinished_.count != 0) return false;
+        ending_ = supervisor_->ending(now_);
+        return ending_.has_value();
+    }
+    /// Counts an event that the fast path handles, and moves the clock to it.
+    void begin_event(Instant at) {
+        ++events_;
+        now_ = at;
+    }
+
+private:
+    /// Returns null if no event is due within the time budget.
+    [[gnu::noinline]] const Agenda::Event* take_at_horizon();
+    void dispatch(const Agenda::Event& event);
+    /// Keeps the event for later, and returns true, if its node is paused.
+    [[gnu::noinline]] bool defers(const Agenda::Event& event);
+    NodeId owner_of(const Agenda::Event& event) const;
+    Turn turn_of(const Agenda::Event& event) const;
+    void ring_timer(const Agenda::Event& event);
+    [[gnu::noinline]] Ending conclude(Ending ending);
+
+    World& world_;
+    Budget budget_;
+    Agenda agenda_;
+    std::optional<Scheduler> scheduler_;
+    Instant now_{};
+    std::uint64_t events_ = 0;
+    std::size_t paused_nodes_ = 0;
+
+    const Supervisor* supervisor_ = nullptr;
+    Supervisor::Unfinished unfinished_;
+    /// The supervisor's last answer. The fast path can get it before the loop does.
+    std::optional<Ending> ending_;
+    /// The event that `take_at_horizon` returns.
+    Agenda::Event taken_;
+};
+
+}  // namespace redeliver::sim
