@@ -18,6 +18,34 @@ struct CheckResult {
     std::string text;
 };
 
+/// The result of one trial, for tests that choose their own seeds, such as RapidCheck properties.
+class TrialVerdicts {
+public:
+    /// Whether the trial has tested the promise, and it held. Both functions throw
+    /// std::invalid_argument if the system has no promise of this name.
+    bool holds(std::string_view promise) const;
+    bool breaks(std::string_view promise) const;
+
+    /// The seed, each violation, and the command that replays the trial. `program` is the path of
+    /// the program that calls `redeliver::main` for this system.
+    std::string report(const std::string& program) const;
+
+private:
+    friend class Check;
+    struct Promise {
+        std::string name;
+        bool holds = false;
+        /// `run-2 has a second row in replies`. Empty unless the promise is violated.
+        std::string violation;
+    };
+
+    const Promise& find(std::string_view promise) const;
+
+    std::vector<Promise> promises_;
+    std::uint64_t seed_ = 0;
+    std::string replay_arguments_;
+};
+
 /// Tries a system of one's own: first without any fault, then with what it is told to. The first
 /// promise that breaks is made small and explained.
 ///
@@ -49,6 +77,9 @@ public:
     Check& heeding(std::function<bool()> has_failed);
 
     CheckResult run() const;
+    /// In place of `run`: runs the one trial of this seed in this process, with the settings of
+    /// `set`. Throws std::invalid_argument for a wrong setting.
+    TrialVerdicts run_seed(std::uint64_t seed) const;
 
 private:
     /// In this process.
