@@ -10,7 +10,8 @@ namespace redeliver::model::kafka {
 
 namespace {
 
-/// The subscriptions, arranged by topic and by partition. A member is its index.
+/// Looks up the subscribers of a topic and the current owner of a partition. A member is identified
+/// by its index in `subscriptions`.
 class SubscriptionIndex {
 public:
     static constexpr std::size_t nobody = std::numeric_limits<std::size_t>::max();
@@ -29,7 +30,7 @@ public:
         for (const std::size_t member : members_) add(member, subscriptions[member]);
     }
 
-    /// In the order of their ids, like `subscribers`.
+    /// All members, sorted by member id. `subscribers` uses the same order.
     const std::vector<std::size_t>& members() const { return members_; }
     const std::vector<std::size_t>& subscribers(TopicId topic) const { return subscribers_[topic]; }
     std::size_t owner(TopicPartition partition) const {
@@ -45,8 +46,8 @@ public:
         Assignment kept;
         std::vector<TopicPartition> unassigned = {};
     };
-    /// Leaves each subscribed partition with its owner, if it has exactly one that subscribes to
-    /// it.
+    /// Splits the subscribed partitions into kept and unassigned. A partition is kept if it has
+    /// exactly one owner, and that owner subscribes to its topic.
     Split split() const {
         Split split{.kept = Assignment(members_.size())};
         for (TopicId topic = 0; topic < owners_.size(); ++topic) {
@@ -105,7 +106,8 @@ bool move_one_partition(const SubscriptionIndex& index, Assignment& assignment) 
 
     for (const std::size_t donor : donors) {
         std::vector<TopicPartition>& partitions = assignment[donor];
-        // The last ones are those that the donor does not own yet, which move for free.
+        // Search from the end. The donor does not own its last partitions yet, so moving one of
+        // them revokes nothing.
         for (auto next = partitions.end(); next != partitions.begin();) {
             --next;
             auto& taker = assignment[least_loaded_subscriber(index, assignment, next->topic)];
@@ -127,8 +129,8 @@ Assignment balance_partitions(const SubscriptionIndex& index) {
     return with_sorted_partitions(std::move(assignment));
 }
 
-/// Gives all members the same number of partitions. What is left over goes to members that have
-/// that many already, and then to the last ones.
+/// Gives all members the same number of partitions. The remainder goes first to members that
+/// already own more than that number, and then to the last members in id order.
 Assignment fill_equal_quotas(const SubscriptionIndex& index) {
     auto [assignment, unassigned] = index.split();
     std::size_t total = unassigned.size();

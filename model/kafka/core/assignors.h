@@ -6,8 +6,9 @@
 
 #include "model/kafka/core/types.h"
 
-/// Who gets which partition. `partitions_by_topic` has the number of partitions of each topic, by
-/// its id. A topic that is not in it does not exist yet.
+/// Partition assignors, which decide which member of a consumer group gets which partition.
+/// `partitions_by_topic` has the number of partitions of each topic, indexed by topic id. A topic
+/// that is not in that list does not exist yet.
 namespace redeliver::model::kafka {
 
 struct Subscription {
@@ -19,8 +20,8 @@ struct Subscription {
 /// The partitions of each subscription, in the order of the subscriptions. Each list is sorted.
 using Assignment = std::vector<std::vector<TopicPartition>>;
 
-/// Cuts each topic into ranges for its subscribers, in the order of their ids. The first ones get
-/// what is left over, for every topic.
+/// Splits each topic into ranges of partitions, one for each subscriber in member id order. If a
+/// topic does not divide evenly, its first subscribers get one extra partition each.
 Assignment assign_range(const std::vector<Subscription>& subscriptions,
                         const std::vector<std::int32_t>& partitions_by_topic);
 

@@ -4,12 +4,13 @@
 #include <string_view>
 #include <utility>
 
-// Requests and what they check. Rebalances and timers are in classic_rebalance.cpp.
+// The request handlers of `ClassicGroup`. Rebalances and timers are in classic_rebalance.cpp.
 namespace redeliver::model::kafka {
 
 namespace {
 
-/// A new member cannot send heartbeats before it has its id, so it has this long instead.
+/// Replaces the session timeout during a member's first join, because the member cannot send
+/// heartbeats before it has its id.
 constexpr Duration new_member_join_timeout = std::chrono::minutes{5};
 
 bool names_no_member(const GroupMember& sender) {
@@ -95,7 +96,8 @@ void ClassicGroup::replace_static_member(RequestId request, const JoinGroup& joi
         rebalance(context);
         return;
     }
-    // The answer names the old leader, so that a leader that has restarted assigns nothing.
+    // The answer names the old leader id. A restarted leader then does not see itself as the
+    // leader, and does not compute a new assignment.
     member.waiting_join.reset();
     stored_ = current_;
     context.answers.add(request, JoinAnswer{.generation = current_.generation,
@@ -110,8 +112,9 @@ void ClassicGroup::rejoin(RequestId request, const JoinGroup& join, Context cont
         context.answers.add(request, JoinAnswer{.error = error, .member_id = join.member_id});
         return;
     }
-    // A member with nothing new to say has probably lost its answer. But the leader of a stable
-    // group joins to assign again, for example because a topic has more partitions.
+    // A member that rejoins with unchanged protocols has probably lost the last answer, so repeat
+    // it. The exception is the leader of a stable group: it rejoins to trigger a new assignment,
+    // for example because a topic has more partitions.
     const bool may_repeat_answer = state_ == State::completing_rebalance ||
                                    (state_ == State::stable && join.member_id != current_.leader);
     if (may_repeat_answer && member->protocols == join.protocols) {

@@ -17,7 +17,7 @@ class ReadyAnswers {
 public:
     template <typename Answer>
     void add(RequestId request, Answer answer) {
-        // In place, because GCC 12 warns falsely when it moves the variant.
+        // Built in place, because GCC 12 gives a false warning if the variant is moved.
         DelayedAnswer& added = answers_.emplace_back();
         added.request = request;
         added.answer = std::move(answer);
@@ -31,7 +31,8 @@ private:
 /// A group in the classic protocol. All members join, the leader computes the assignment, and all
 /// members sync to get their part of it.
 ///
-/// Where Kafka's choice depends on a hash, the smallest member id or protocol name wins.
+/// Where Kafka's choice depends on hash order, this class picks the smallest member id or protocol
+/// name.
 class ClassicGroup {
 public:
     /// What a call needs from the coordinator.
@@ -42,8 +43,8 @@ public:
 
     explicit ClassicGroup(const GroupConfig& config);
 
-    /// `member_ids` counts the ids that were given out. If a member sends a request again while it
-    /// waits, the first one is never answered.
+    /// Handles JoinGroup. `member_ids` counts the member ids issued so far. If a member repeats a
+    /// request while it waits for the answer, its first request is never answered.
     void join(RequestId request, const JoinGroup& join, std::uint64_t& member_ids, Context context);
     void sync(RequestId request, const SyncGroup& sync, Context context);
     Error heartbeat(const GroupMember& sender, Instant now);
@@ -53,18 +54,18 @@ public:
     /// A commit that is accepted counts as a heartbeat.
     Error accept_commit(const GroupMember& sender, Instant now);
     Error validate_transactional_commit(const GroupMember& sender);
-    /// Since when an offset counts as unused. The subscriptions are opaque here, so a group with
-    /// members keeps all its offsets, whereas Kafka expires those of topics that none subscribes
-    /// to.
+    /// The time from which an offset's retention period runs, or nullopt if the offset must be
+    /// kept. This class cannot read the subscriptions, so a group with members keeps all its
+    /// offsets. Kafka differs: it expires the offsets of topics that no member subscribes to.
     std::optional<Instant> unused_since(Instant committed_at) const;
 
     bool is_empty() const { return state_ == State::empty; }
     GroupDescription describe() const;
 
-    /// No timer ends before this.
+    /// A lower bound on the time at which the group's next timer expires.
     Instant next_deadline() const { return earliest_; }
     void expire(Context context);
-    /// Goes back to the last generation that was stable or empty.
+    /// Simulates a coordinator failover: restores the last generation that was stable or empty.
     void fail_over(Instant now);
 
 private:
@@ -79,15 +80,15 @@ private:
         std::optional<RequestId> waiting_join = {};
         std::optional<RequestId> waiting_sync = {};
         Instant session_deadline = no_deadline;
-        bool is_new = false;     ///< It has not been part of a generation yet.
-        bool owes_sync = false;  ///< It has not sent SyncGroup in this generation.
+        bool is_new = false;     ///< The member has not been part of a generation yet.
+        bool owes_sync = false;  ///< The member has not sent SyncGroup in this generation.
 
         const JoinGroup::Protocol* protocol(const std::string& name) const;
         void update(RequestId request, const JoinGroup& join);
     };
     using Members = std::map<std::string, Member>;
 
-    /// What Kafka writes to the offsets topic.
+    /// The group state that Kafka writes to the offsets topic, and that survives a failover.
     struct Metadata {
         Epoch generation = 0;
         std::string protocol_type = {};  ///< Empty if the group has only been used for offsets.
@@ -108,7 +109,7 @@ private:
         Member* member = nullptr;
     };
     Sender identify(const std::string& member_id, const std::optional<std::string>& instance_id);
-    /// Also checks the generation.
+    /// Finds the member that sent a request, and also checks the request's generation.
     Sender identify(const GroupMember& sender);
     Members::iterator find_instance(const std::optional<std::string>& instance_id);
     bool supports(const JoinGroup& join) const;
@@ -141,12 +142,12 @@ private:
     State state_ = State::empty;
     Metadata current_;
     Metadata stored_;
-    /// Ids that were handed out and not used yet, with the end of their sessions.
+    /// Member ids that were issued but not yet used in a JoinGroup, each with its expiry time.
     std::map<std::string, Instant> pending_;
     std::optional<InitialDelay> initial_delay_;
-    bool has_new_member_ = false;           ///< One arrived during the initial delay.
+    bool has_new_member_ = false;           ///< A member joined during the initial delay.
     bool has_lost_sync_ = false;            ///< A static member was replaced before it synced.
-    Instant phase_deadline_ = no_deadline;  ///< For all members to join, or to sync.
+    Instant phase_deadline_ = no_deadline;  ///< When the current join or sync phase times out.
     Instant earliest_ = no_deadline;
 };
 

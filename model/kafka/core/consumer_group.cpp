@@ -70,7 +70,8 @@ ConsumerHeartbeatAnswer ConsumerGroup::heartbeat(const ConsumerHeartbeat& reques
     return answer;
 }
 
-/// The previous epoch is accepted from a member that has only missed the answer with the new one.
+/// Accepts the member's current epoch. Also accepts its previous epoch if it owns only assigned
+/// partitions, because the member may just have missed the answer with the new epoch.
 bool ConsumerGroup::accepts_epoch(const Progress& progress, const ConsumerHeartbeat& request) {
     const Epoch sent = request.member.generation;
     if (sent >= progress.epoch) return sent == progress.epoch;
@@ -100,7 +101,7 @@ ConsumerGroup::Sender ConsumerGroup::admit(const GroupMember& sender) {
     returning.progress.epoch = 0;
     returning.progress.previous_epoch = 0;
     const auto row = members_.try_emplace(sender.member_id).first;
-    set_progress(row->second, {});  // In case another member has used this id.
+    set_progress(row->second, {});  // Releases the partitions of any other member with this id.
     row->second = std::move(returning);
     return {.member = row};
 }
@@ -158,7 +159,7 @@ Error ConsumerGroup::validate_commit(const GroupMember& sender,
     if (sender.generation == progress.epoch) return Error::none;
     if (sender.generation > progress.epoch) return Error::stale_member_epoch;
 
-    // An older epoch is good for the partitions that the member has held ever since.
+    // A commit with an older epoch is valid for partitions that the member has held since then.
     const auto has_held = [&](const Partitions& partitions, TopicPartition partition) {
         const auto since = partitions.find(partition);
         return since != partitions.end() && since->second <= sender.generation;

@@ -26,14 +26,15 @@ public:
 
     explicit ConsumerGroup(const GroupConfig& config);
 
-    /// Checks what does not depend on a group. `heartbeat` takes only requests that pass.
+    /// Checks the fields that do not depend on group state. Call it before `heartbeat`.
     static Error validate(const ConsumerHeartbeat& request);
     ConsumerHeartbeatAnswer heartbeat(const ConsumerHeartbeat& request, Context context);
-    /// The error for a Heartbeat or a SyncGroup, which no member of this group can send.
+    /// The error for a classic Heartbeat or SyncGroup, which this kind of group never accepts.
     Error refuse_classic_request(const GroupMember& sender);
     /// LeaveGroup, by which an administrator removes a member.
     Error leave(const GroupMember& sender, Context context);
-    /// The next heartbeat compares the subscribed topics with those of the current epoch.
+    /// Makes the next heartbeat check whether a subscribed topic was created or has more
+    /// partitions.
     void refresh_topics() { must_refresh_topics_ = true; }
 
     Error validate_commit(const GroupMember& sender,
@@ -46,10 +47,11 @@ public:
     bool is_empty() const { return members_.empty(); }
     GroupDescription describe() const;
 
-    /// No timer ends before this.
+    /// A lower bound on the time at which the group's next timer expires.
     Instant next_deadline() const { return earliest_; }
     void expire(Context context);
-    /// Everything but the timers is in the offsets topic.
+    /// Simulates a coordinator failover. Only the timers restart, because all other state is stored
+    /// in the offsets topic.
     void fail_over(Instant now);
 
 private:
@@ -57,7 +59,7 @@ private:
     using Partitions = std::map<TopicPartition, Epoch>;
     using Owned = std::optional<std::vector<TopicPartition>>;
 
-    /// How far a member has come towards its target.
+    /// A member's progress towards its target assignment.
     struct Progress {
         enum class State : std::uint8_t { stable, unrevoked_partitions, unreleased_partitions };
         State state = State::stable;
@@ -94,13 +96,13 @@ private:
     void remove(Members::iterator member, Context context);
     void start_timer(Instant& timer, Instant deadline);
 
-    /// Takes what the request changes, and starts a new group epoch if the assignment may change.
-    /// True if the member subscribes to other topics now.
+    /// Applies the heartbeat's fields to the member, and starts a new group epoch if the assignment
+    /// may change. Returns true if the member's subscribed topics changed.
     bool update(Member& member, const ConsumerHeartbeat& request, Context context);
     /// The number of partitions of each subscribed topic that exists.
     std::map<TopicId, std::int32_t> subscribed_topics(Context context) const;
-    /// The majority of those that name an assignor decides, and a tie means `uniform`. In Kafka a
-    /// tie depends on hash tables, and can start a new epoch at every heartbeat.
+    /// Whether most of the members that name an assignor ask for `range`. A tie means `uniform`. In
+    /// Kafka a tie depends on hash order, and can start a new epoch at every heartbeat.
     bool prefers_range() const;
     void compute_target(Context context);
 
@@ -116,9 +118,10 @@ private:
     Epoch epoch_ = 1;
     Epoch target_epoch_ = 1;
     Instant next_target_at_{};                ///< No target is computed before this.
-    std::map<TopicId, std::int32_t> topics_;  ///< As they were when the epoch began.
+    std::map<TopicId, std::int32_t> topics_;  ///< Partition counts when the epoch began.
     bool must_refresh_topics_ = false;
-    std::set<TopicPartition> held_;  ///< Assigned to a member, or not yet revoked by it.
+    /// Partitions that a member is assigned or has not yet revoked.
+    std::set<TopicPartition> held_;
     Instant earliest_ = no_deadline;
 };
 

@@ -5,12 +5,13 @@
 #include "model/kafka/core/assignors.h"
 #include "model/kafka/core/consumer_group.h"
 
-// The target assignment of a group in the consumer protocol, and each member's way to it.
+// Computes the target assignment of a `ConsumerGroup`, and moves each member towards it.
 namespace redeliver::model::kafka {
 
 namespace {
 
-/// A member that does not list its partitions has not given up any.
+/// Whether the member still owns any of `partitions`. If its heartbeat has no `owned` list, the
+/// member is assumed to own them still.
 bool still_owns_any(const std::optional<std::vector<TopicPartition>>& owned,
                     const std::map<TopicPartition, Epoch>& partitions) {
     return !owned || std::ranges::any_of(*owned, [&](TopicPartition partition) {
@@ -130,7 +131,8 @@ ConsumerGroup::Progress ConsumerGroup::next_progress(const Member& member,
     return after;
 }
 
-/// A member gives up the topics that it has unsubscribed from without waiting for a new target.
+/// Revokes the partitions of topics that the member has unsubscribed from. This does not wait for a
+/// new target assignment.
 ConsumerGroup::Progress ConsumerGroup::without_unsubscribed_topics(const Member& member,
                                                                    const Owned& owned) {
     Progress after = member.progress;
@@ -140,7 +142,8 @@ ConsumerGroup::Progress ConsumerGroup::without_unsubscribed_topics(const Member&
         after.assigned.erase(partition);
         revoking.emplace(partition, since);
     }
-    // Kafka counts it as a step when a member drops all its topics, even if it had no partition.
+    // When a member unsubscribes from all topics, Kafka updates its previous epoch even if the
+    // member had no partitions.
     const bool is_idle = member.topics.empty() && revoking.empty();
     if (after.assigned.size() == member.progress.assigned.size() && !is_idle) return after;
     after.previous_epoch = after.epoch;

@@ -125,7 +125,7 @@ IsrAnswer Controller::alter_partition(BrokerId leader, std::int64_t broker_epoch
         isr.push_back(member.broker);
     }
     if (!has_broker(isr, leader)) return {Error::invalid_request};
-    // A follower may have restarted with less of the log since the fetch that the leader saw
+    // Refuse a follower that has restarted since its last fetch, because it may have lost records
     // (KIP-903). The epoch is -1 for a member that has not yet fetched from this leader.
     for (const IsrChange::Member& member : change.isr) {
         const BrokerState& broker = state_of(member.broker);
@@ -148,13 +148,14 @@ BrokerId Controller::longest_silent() const {
 std::optional<Instant> Controller::next_deadline() const {
     const BrokerId broker = longest_silent();
     if (broker == no_broker) return std::nullopt;
-    // A session is still valid at the instant when its timeout has passed.
+    // Add one tick, because a session is still valid at exactly its timeout.
     return *sessions_[static_cast<std::size_t>(broker - 1)].last_heartbeat +
            config_.broker_session_timeout + Duration{1};
 }
 
 void Controller::expire(Instant now) {
-    // One at a time, as in Kafka: a broker may be elected just before it is fenced too.
+    // Fence brokers one at a time, as Kafka does. So a broker may be elected leader just before it
+    // is fenced too.
     for (auto due = next_deadline(); due && *due <= now; due = next_deadline())
         fence(longest_silent(), no_broker);
 }

@@ -26,18 +26,19 @@ public:
         Error error = Error::none;
         std::int64_t broker_epoch = -1;
     };
-    /// A broker has started again after a crash. It stays fenced until its first heartbeat.
+    /// Registers a broker that has restarted after a crash. It stays fenced until its first
+    /// heartbeat.
     Registration register_broker(BrokerId broker, std::uint64_t incarnation, Instant now);
     /// Extends the broker's session, and unfences it.
     Error heartbeat(BrokerId broker, std::int64_t broker_epoch, Instant now);
     IsrAnswer alter_partition(BrokerId leader, std::int64_t broker_epoch, TopicPartition partition,
                               const IsrChange& change);
 
-    /// The first instant at which `expire` has something to do.
+    /// The earliest time at which a broker session expires. Call `expire` then.
     std::optional<Instant> next_deadline() const;
     /// Fences the brokers whose session has ended, and elects new leaders.
     void expire(Instant now);
-    /// Another controller has taken over. It has the metadata, and starts all sessions again.
+    /// Simulates a controller failover: the metadata survives, and all session timeouts restart.
     void fail_over(Instant now);
 
 private:
@@ -58,7 +59,7 @@ private:
 
     ClusterConfig config_;
     Metadata metadata_;
-    std::vector<Session> sessions_;  ///< Broker 1 comes first.
+    std::vector<Session> sessions_;  ///< Indexed by broker id - 1.
     std::int64_t last_broker_epoch_;
 };
 

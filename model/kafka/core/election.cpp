@@ -11,8 +11,9 @@ struct Elected {
     bool is_unclean = false;
 };
 
-/// The high watermark stands still while the ISR is below its minimum. So a replica that leaves it
-/// then still has every committed record, and may lead (KIP-966).
+/// Computes the eligible leader replicas (KIP-966). The high watermark cannot advance while the ISR
+/// is below its minimum size. So a replica that leaves the ISR at such a time still has every
+/// committed record, and may become leader.
 std::vector<BrokerId> eligible_leaders(const PartitionState& before, const PartitionChange& change,
                                        const TopicConfig& topic) {
     std::vector<BrokerId> elr;
@@ -58,7 +59,7 @@ PartitionState changed_partition(const PartitionState& before, PartitionChange c
         if (elected.is_unclean) after.elr.clear();
         after.last_known_elr.clear();
     } else if (!cluster.has_eligible_leader_replicas) {
-        // The last member stays in the ISR, and leads again whatever it has lost.
+        // The last ISR member stays in the ISR. It becomes leader again even if it lost records.
         if (after.isr.empty()) after.isr = before.isr;
     } else if (before.leader != no_broker) {
         after.last_known_elr = {before.leader};

@@ -6,18 +6,18 @@
 
 namespace redeliver::model::kafka {
 
-/// Why the controller looks at a partition.
+/// A change to a partition's in-sync replicas (ISR), which may require a leader election.
 struct PartitionChange {
-    /// The ISR that a leader has asked for, or the present one without a broker that has gone.
+    /// The ISR that the leader has asked for, or the current ISR minus a broker that was fenced.
     std::vector<BrokerId> isr;
     /// A broker that has restarted after a crash. It may have lost records, so it is not eligible.
     BrokerId unclean_broker = no_broker;
 };
 
-/// The partition after the change, with a new leader if it needs one. In order of preference, the
-/// leader is an unfenced member of the ISR, of the ELR if the ISR is empty, the last known leader
-/// if both are empty, or any replica if the topic allows unclean elections. The epochs are raised
-/// only if something has changed.
+/// The partition's state after the change, with a new leader if it needs one. The leader must be
+/// unfenced. In order of preference, it is a member of the ISR, an eligible leader replica (ELR) if
+/// the ISR is empty, the last known leader if both are empty, or any replica if the topic allows
+/// unclean elections. The epochs are raised only if something has changed.
 PartitionState changed_partition(const PartitionState& before, PartitionChange change,
                                  const ClusterConfig& cluster, const TopicConfig& topic,
                                  const Metadata& metadata);

@@ -14,7 +14,8 @@ EpochEnd EpochCache::end_of(Epoch epoch, Offset log_end_offset) const {
 
 void EpochCache::assign(Epoch epoch, Offset start_offset) {
     if (epoch == latest() && start_offset >= entries_.back().start_offset) return;
-    // A leader that wrote nothing leaves an entry at the offset where the next one starts.
+    // Drop entries that conflict with the new one. For example, a leader that wrote nothing leaves
+    // an entry with the same start offset as the next epoch.
     std::erase_if(entries_, [&](const Entry& entry) {
         return entry.epoch >= epoch || entry.start_offset >= start_offset;
     });

@@ -20,10 +20,11 @@ public:
         Offset start_offset = 0;
     };
 
-    /// In ascending order of both epoch and offset.
+    /// The entries, in ascending order of both epoch and offset.
     const std::vector<Entry>& entries() const { return entries_; }
     Epoch latest() const { return entries_.empty() ? no_epoch : entries_.back().epoch; }
-    /// The largest epoch up to this one, and its end. Both are unset for an epoch after the latest.
+    /// The largest known epoch that is at most `epoch`, and its end offset. Both are unset if
+    /// `epoch` is later than the latest known epoch.
     EpochEnd end_of(Epoch epoch, Offset log_end_offset) const;
 
     void assign(Epoch epoch, Offset start_offset);

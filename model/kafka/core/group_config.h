@@ -6,7 +6,7 @@
 
 namespace redeliver::model::kafka {
 
-/// The defaults are those of Kafka 4.4.
+/// The group coordinator's settings. The defaults are those of Kafka 4.4.
 struct GroupConfig {
     Duration initial_rebalance_delay = std::chrono::seconds{3};
     Duration consumer_session_timeout = std::chrono::seconds{45};

@@ -15,19 +15,19 @@
 
 namespace redeliver::model::kafka {
 
-/// Consumer groups in both protocols, and their offsets.
+/// The group coordinator: manages consumer groups in both protocols, and their offsets.
 ///
 /// A group changes its protocol only while it is empty, as with the migration policy `disabled`.
-/// Where an error depends on the version of a request, it is that of OffsetCommit 9 and
-/// TxnOffsetCommit 3.
+/// Where an error code depends on the request version, the coordinator returns the code for
+/// OffsetCommit version 9 and TxnOffsetCommit version 3.
 class GroupCoordinator {
 public:
     explicit GroupCoordinator(const GroupConfig& config);
 
-    /// A topic was created, or has more partitions now.
+    /// Call this when a topic is created or gets more partitions.
     void set_partitions(TopicId topic, std::int32_t count);
 
-    // The classic protocol. The answers to the first two come from `take_answers`.
+    // The classic protocol. Collect the answers to `join` and `sync` with `take_answers`.
 
     void join(RequestId request, const JoinGroup& join, Instant now);
     void sync(RequestId request, const SyncGroup& sync, Instant now);
@@ -49,27 +49,28 @@ public:
     Error commit(const GroupMember& member, const std::vector<PartitionOffset>& offsets,
                  ProducerEpoch producer, Instant now);
     void complete_transaction(ProducerId producer, TransactionResult result);
-    /// OffsetFetch. A stable offset is refused while a transaction is about to change it.
+    /// For OffsetFetch. With `stable`, the fetch fails for a partition whose offset an open
+    /// transaction is about to change.
     enum class Stability : std::uint8_t { any, stable };
     PartitionOffset committed(const std::string& group, TopicPartition partition,
                               Stability stability = Stability::any) const;
-    /// OffsetFetch without a list of partitions.
+    /// All committed offsets of the group, for an OffsetFetch without a list of partitions.
     std::vector<PartitionOffset> all_committed(const std::string& group,
                                                Stability stability = Stability::any) const;
-    /// Checks the member that OffsetFetch 9 may name.
+    /// Checks the member id and epoch that an OffsetFetch of version 9 may carry.
     Error validate_fetch(const GroupMember& member) const;
 
     /// Ends a member's session at once. False if there is no such member.
     bool expel(const std::string& group, const std::string& member_id, Instant now);
     std::vector<GroupDescription> describe() const;
 
-    /// When to call `expire`, which has nothing to do before. It may have nothing to do then
-    /// either, because a heartbeat does not search for the next session that will end.
+    /// The earliest time at which `expire` may have work to do. The time can be too early, because
+    /// a heartbeat extends a session without recomputing this deadline.
     std::optional<Instant> next_deadline() const;
     /// Ends sessions and rebalances that have timed out, and deletes offsets that have expired.
     void expire(Instant now);
-    /// Another broker has become the coordinator. It has what was written to the offsets topic,
-    /// starts all sessions again, and never answers the requests that were waiting.
+    /// Simulates a coordinator failover. The new coordinator has what was written to the offsets
+    /// topic, restarts all session timeouts, and never answers the requests that were waiting.
     void fail_over(Instant now);
 
 private:
@@ -85,7 +86,7 @@ private:
     Group* find(const std::string& name);
     /// Adds an empty classic group.
     Group& create(const std::string& name, Instant now);
-    /// `producer` is `no_producer` outside a transaction.
+    /// Validates and stores a commit. `producer` is `no_producer` outside a transaction.
     Error store(const GroupMember& member, const std::vector<PartitionOffset>& offsets,
                 ProducerId producer, Instant now);
     void delete_expired_offsets(Instant now);
@@ -95,8 +96,8 @@ private:
     std::vector<std::int32_t> partitions_by_topic_;
     std::map<std::string, Group> groups_;
     ReadyAnswers answers_;
-    std::uint64_t member_ids_ = 0;  ///< How many were given out.
-    Instant loaded_at_{};           ///< Retention is checked at fixed intervals from here.
+    std::uint64_t member_ids_ = 0;  ///< The number of member ids issued so far.
+    Instant loaded_at_{};           ///< Retention checks run at fixed intervals from this time.
     Instant retention_check_ = no_deadline;
 };
 

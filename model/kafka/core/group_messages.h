@@ -12,24 +12,25 @@
 /// The requests that the group coordinator takes, and its answers.
 namespace redeliver::model::kafka {
 
-/// Chosen by the caller for a request that may have to wait, and repeated with its answer.
+/// Matches a delayed answer to its request. The caller chooses the id.
 using RequestId = std::uint64_t;
 
 struct JoinGroup {
     struct Protocol {
         std::string name;
-        std::string metadata = {};  ///< Only the members can read it.
+        std::string metadata = {};  ///< Opaque to the coordinator. Only the members parse it.
         bool operator==(const Protocol&) const = default;
     };
     std::string group;
     std::string member_id = {};  ///< Empty for a new member, which gets one in the answer.
-    std::string client_id = {};  ///< The start of a new member's id.
+    std::string client_id = {};  ///< The prefix of a new member's id.
     std::optional<std::string> instance_id = {};
     Duration session_timeout{};
     Duration rebalance_timeout{};
     std::string protocol_type = "consumer";
     std::vector<Protocol> protocols = {};
-    /// From version 4, a new member without an instance id only gets its id, and joins again.
+    /// Set from JoinGroup version 4. The first join of a member without an instance id then only
+    /// returns a member id, and the member must join again with that id.
     bool can_join_again = false;
 };
 
@@ -44,10 +45,10 @@ struct JoinAnswer {
     std::string protocol = {};
     std::string leader = {};
     std::string member_id = {};
-    std::vector<Member> members = {};  ///< Only the leader gets them.
+    std::vector<Member> members = {};  ///< Empty except in the answer to the leader.
 };
 
-/// Who sends a request. In the consumer protocol the generation is the member's epoch.
+/// The sender of a request. In the consumer protocol, `generation` is the member epoch.
 struct GroupMember {
     std::string group;
     std::string member_id = {};
@@ -58,7 +59,7 @@ struct GroupMember {
 struct SyncGroup {
     struct Assignment {
         std::string member_id;
-        std::string assignment = {};  ///< Only the members can read it.
+        std::string assignment = {};  ///< Opaque to the coordinator. Only the members parse it.
     };
     GroupMember member;
     std::vector<Assignment> assignments = {};
@@ -74,15 +75,16 @@ struct DelayedAnswer {
     std::variant<JoinAnswer, SyncAnswer> answer;
 };
 
-/// ConsumerGroupHeartbeat (KIP-848). What is left out has not changed. A member that joins must
+/// ConsumerGroupHeartbeat (KIP-848). An unset field means "unchanged". A member that joins must
 /// send its rebalance timeout, its topics, and an empty list of owned partitions.
 struct ConsumerHeartbeat {
     static constexpr Epoch joins = 0;
     static constexpr Epoch leaves = -1;
-    /// A static member stops, and keeps its partitions until its session ends.
+    /// The epoch that a static member sends when it stops. The member keeps its partitions until
+    /// its session expires.
     static constexpr Epoch leaves_temporarily = -2;
 
-    GroupMember member;  ///< The client chooses its id.
+    GroupMember member;  ///< In this protocol the client chooses the member id.
     std::optional<Duration> rebalance_timeout = {};
     std::optional<std::vector<TopicId>> topics = {};
     std::optional<std::string> assignor = {};  ///< `uniform` or `range`.
@@ -107,15 +109,15 @@ struct PartitionOffset {
 struct GroupDescription {
     struct Member {
         std::string id;
-        std::string metadata = {};                    ///< In the classic protocol.
-        std::string assignment = {};                  ///< In the classic protocol.
-        std::vector<TopicPartition> partitions = {};  ///< In the consumer protocol.
-        /// Those that it has yet to give up.
+        std::string metadata = {};                    ///< Set only in the classic protocol.
+        std::string assignment = {};                  ///< Set only in the classic protocol.
+        std::vector<TopicPartition> partitions = {};  ///< Set only in the consumer protocol.
+        /// The partitions that the member must still give up.
         std::vector<TopicPartition> revoking = {};
     };
     std::string name;
     bool is_classic = true;
-    std::string_view state;  ///< Kafka's word: `Stable`.
+    std::string_view state;  ///< Kafka's name for the state, such as `Stable`.
     Epoch generation = 0;
     std::vector<Member> members = {};
 };

@@ -16,7 +16,8 @@ void GroupOffsets::complete_transaction(ProducerId producer, TransactionResult r
     const auto transaction = pending_.extract(producer);
     if (transaction.empty() || result == TransactionResult::abort) return;
     for (const auto& [partition, commit] : transaction.mapped()) {
-        // The later record wins, not the later marker, because compaction keeps the later record.
+        // The commit that was written later wins, whichever transaction ends last. Kafka does this
+        // because compaction of the offsets topic keeps the later record.
         Commit& current = committed_[partition];
         if (commit.position > current.position) current = commit;
     }

@@ -11,7 +11,7 @@ namespace redeliver::model::kafka {
 /// The committed offsets of one group, and those that open transactions will commit.
 class GroupOffsets {
 public:
-    /// `producer` is `no_producer` outside a transaction.
+    /// Stores a commit. `producer` is `no_producer` outside a transaction.
     void write(const std::vector<PartitionOffset>& offsets, ProducerId producer, Instant now);
     void complete_transaction(ProducerId producer, TransactionResult result);
 
@@ -22,7 +22,8 @@ public:
     bool is_pending(TopicPartition partition) const;
     bool is_empty() const { return committed_.empty() && pending_.empty(); }
 
-    /// Deletes each offset for which `has_expired(topic, commit time)`, unless it is pending.
+    /// Deletes each offset for which `has_expired(topic, commit time)` is true, unless an open
+    /// transaction has an offset for the same partition.
     template <typename Predicate>
     void expire(Predicate has_expired) {
         std::erase_if(committed_, [&](const auto& row) {
@@ -34,7 +35,7 @@ private:
     struct Commit {
         Offset offset = no_offset;
         Instant at{};
-        std::uint64_t position = 0;  ///< In the offsets topic, from 1.
+        std::uint64_t position = 0;  ///< The commit's position in the offsets topic, from 1.
     };
     using Commits = std::map<TopicPartition, Commit>;
 

@@ -54,7 +54,8 @@ void Log::truncate(Offset offset, RemovedBatch::Cause cause) {
         high_watermark_ = std::min(high_watermark_, end_offset_);
         rebuild_producers();
     }
-    // Even if no batch goes, this replica may have led an epoch in which it wrote nothing.
+    // Truncate the epochs even if no batch was removed: this replica may have led an epoch in which
+    // it wrote nothing.
     epochs_.truncate_from_end(end_offset_);
 }
 

@@ -25,19 +25,18 @@ public:
     Offset start_offset() const { return start_offset_; }
     /// The next offset to write.
     Offset end_offset() const { return end_offset_; }
-    /// Consumers read below it.
+    /// Consumers can read only the records below this offset.
     Offset high_watermark() const { return high_watermark_; }
-    /// The high watermark, or the start of the first transaction that is still open if that is
-    /// less.
+    /// The high watermark, or the start of the first open transaction if that is lower.
     Offset last_stable_offset() const;
-    /// A power loss keeps what is below it.
+    /// The records below this offset are on disk, and survive a power loss.
     Offset flushed_offset() const { return flushed_offset_; }
 
     const std::deque<RecordBatch>& batches() const { return batches_; }
     /// The batch that holds this offset, or the first one after it.
     std::deque<RecordBatch>::const_iterator find(Offset offset) const;
-    /// Whole batches from the one that holds `from`, none of which passes `to`. It stops after the
-    /// batch that reaches `max_records`.
+    /// Returns whole batches, starting with the one that holds `from`. No batch extends past `to`.
+    /// Reading stops after the batch that reaches `max_records`.
     std::vector<RecordBatch> read(Offset from, Offset to, std::int32_t max_records) const;
 
     const EpochCache& epochs() const { return epochs_; }
@@ -46,7 +45,7 @@ public:
     /// The batch must start at the end of the log.
     void append(RecordBatch batch);
     void begin_epoch(Epoch epoch) { epochs_.assign(epoch, end_offset_); }
-    /// The value is kept between the start and the end of the log. It may go down.
+    /// Clamps the offset to the start and end of the log. The high watermark may move backwards.
     void set_high_watermark(Offset offset);
     void flush() { flushed_offset_ = end_offset_; }
     /// Removes the batch that holds this offset, and all later ones.
@@ -55,8 +54,8 @@ public:
     void restart_at(Offset offset, RemovedBatch::Cause cause);
     /// Moves the start of the log up to this offset, which must not pass the high watermark.
     void delete_before(Offset offset);
-    /// Loads the log after a crash, with the high watermark of the last checkpoint. From then on,
-    /// only the last of the batches that a producer has written so far counts as a duplicate.
+    /// Loads the log after a crash, with the high watermark of the last checkpoint. Of the batches
+    /// that a producer wrote before the crash, only the last is still detected as a duplicate.
     void recover(Offset high_watermark);
     std::vector<RemovedBatch> take_removed() { return std::exchange(removed_, {}); }
 
@@ -70,9 +69,11 @@ private:
     Offset flushed_offset_ = 0;
     EpochCache epochs_;
     ProducerState producers_;
-    /// The state that the deleted batches have left. A truncation replays the log on top of it.
+    /// The producer state at the start of the log, built from the batches that retention deleted.
+    /// After a truncation, the log is replayed on top of this state.
     ProducerState producers_at_start_;
-    /// Kafka saves the producers' state after a restart or a truncation, with less in it.
+    /// The offsets at which Kafka would have taken a producer snapshot, after a restart or a
+    /// truncation. A snapshot keeps only each producer's last batch.
     std::vector<Offset> snapshot_offsets_;
     std::vector<RemovedBatch> removed_;
 };

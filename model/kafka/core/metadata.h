@@ -41,7 +41,7 @@ struct PartitionState {
     Epoch partition_epoch = 0;
     std::vector<BrokerId> isr = {};
     std::vector<BrokerId> elr = {};  ///< Eligible leader replicas.
-    /// With eligible leader replicas, the last leader of a partition that has none.
+    /// While the partition has no leader: its last leader. Used only if `elr` is enabled.
     std::vector<BrokerId> last_known_elr = {};
     bool operator==(const PartitionState&) const = default;
 };
@@ -50,7 +50,7 @@ inline bool has_broker(const std::vector<BrokerId>& brokers, BrokerId broker) {
     return std::ranges::find(brokers, broker) != brokers.end();
 }
 
-/// `min.insync.replicas`, but no more than the partition has replicas.
+/// `min.insync.replicas`, capped at the partition's number of replicas.
 inline std::size_t effective_min_isr(const TopicConfig& topic, const PartitionState& partition) {
     return std::min(static_cast<std::size_t>(topic.min_insync_replicas), partition.replicas.size());
 }
@@ -62,14 +62,14 @@ struct Topic {
 };
 
 struct BrokerState {
-    std::int64_t epoch = -1;  ///< It changes with every registration.
+    std::int64_t epoch = -1;  ///< Changes each time a new broker process registers.
     bool is_fenced = true;
 };
 
 /// What the controller has decided. Each broker acts on its own copy, which may be out of date.
 struct Metadata {
-    std::uint64_t version = 0;         ///< It grows with every change.
-    std::vector<BrokerState> brokers;  ///< Broker 1 comes first.
+    std::uint64_t version = 0;         ///< Grows with every change.
+    std::vector<BrokerState> brokers;  ///< Indexed by broker id - 1.
     std::vector<Topic> topics;         ///< By TopicId.
 
     const BrokerState& broker(BrokerId id) const {
@@ -80,7 +80,7 @@ struct Metadata {
     }
 };
 
-/// A leader's request for another ISR (AlterPartition).
+/// A leader's request to change the in-sync replicas (AlterPartition).
 struct IsrChange {
     struct Member {
         BrokerId broker = no_broker;

@@ -11,7 +11,7 @@ enum class Partitioner : std::uint8_t {
     fnv1a     ///< sarama.
 };
 
-/// The partition of a key that is not empty.
+/// The partition to which this client library sends `key`. The key must not be empty.
 std::int32_t partition_of(std::string_view key, std::int32_t partitions, Partitioner partitioner);
 
 }  // namespace redeliver::model::kafka

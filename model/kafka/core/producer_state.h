@@ -18,19 +18,20 @@ struct AbortedTransaction {
     Offset marker_offset = 0;
 };
 
-/// What one log knows of its idempotent and transactional producers. It follows from the batches
-/// alone, so a follower that becomes the leader recognises the same duplicates.
-/// Producers never expire here. Kafka forgets one after a day without a write.
+/// One log's state of its idempotent and transactional producers. The state is derived from the
+/// batches alone, so a follower that becomes the leader recognises the same duplicates. Producers
+/// never expire here, whereas Kafka forgets one after a day without a write.
 class ProducerState {
 public:
-    /// This is why an idempotent producer may have only five requests in flight.
+    /// How many batches per producer are remembered to detect duplicates. This limit is why an
+    /// idempotent producer may have only five requests in flight.
     static constexpr std::size_t batches_to_retain = 5;
 
-    /// The base offset of this batch, if it is among the last ones that its producer has written.
+    /// If the batch repeats one of its producer's retained batches, returns the original's offset.
     std::optional<Offset> find_duplicate(const RecordBatch& batch) const;
-    /// Checks the epoch and the sequence of a batch that is no duplicate.
+    /// Checks the producer epoch and the sequence number of a batch that is not a duplicate.
     Error validate(const RecordBatch& batch) const;
-    /// The log has seen a later epoch of this producer.
+    /// Whether the log has seen a later epoch of this producer.
     bool is_fenced(ProducerEpoch producer) const;
     /// A leader verifies a transactional write with the coordinator unless this is true.
     bool has_open_transaction(ProducerEpoch producer) const;
@@ -40,7 +41,7 @@ public:
     /// The aborted transactions that overlap these offsets, in the order of their markers.
     std::vector<AbortedTransaction> aborted_between(Offset from, Offset to) const;
 
-    /// Takes in a batch that has its offsets.
+    /// Updates the state with a batch that the log appends. Its offsets must be set.
     void append(const RecordBatch& batch);
     /// The transactions whose markers are below the high watermark become stable.
     void stabilize(Offset high_watermark);
@@ -67,7 +68,8 @@ private:
     };
     struct Aborted {
         AbortedTransaction transaction;
-        /// All transactions that are aborted later start here or later, so a search can stop.
+        /// Every later entry of `aborted_` starts at or after this offset, so a search can stop
+        /// early.
         Offset later_ones_from = 0;
     };
 
@@ -75,8 +77,8 @@ private:
     void end_transaction(Producer& producer, const RecordBatch& marker);
 
     std::map<ProducerId, Producer> producers_;
-    std::vector<Unstable> unstable_;  ///< By first offset.
-    std::vector<Aborted> aborted_;    ///< By marker offset.
+    std::vector<Unstable> unstable_;  ///< Sorted by first offset.
+    std::vector<Aborted> aborted_;    ///< Sorted by marker offset.
 };
 
 }  // namespace redeliver::model::kafka

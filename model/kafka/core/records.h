@@ -18,7 +18,7 @@ struct Record {
     std::string key = {};  ///< Empty for a record without a key.
     std::string value = {};
     Headers headers = {};
-    /// The message that it carries, for steps and promises. Kafka never looks at it.
+    /// The simulated message that this record carries. Traces and promises use it, Kafka does not.
     sim::Subject message = sim::Subject::none;
     sim::WallTime timestamp{};
 };

@@ -1,4 +1,4 @@
-// A replica's role, its side as a follower, and its disk. The leader is in replica_leader.cpp.
+// A replica's role changes, follower logic and disk. Leader logic is in replica_leader.cpp.
 
 #include "model/kafka/core/replica.h"
 
@@ -10,7 +10,8 @@ namespace redeliver::model::kafka {
 
 namespace {
 
-/// The part of a batch from this offset on. Only logs that have diverged unnoticed need it.
+/// The part of a batch from this offset on. A follower needs this only if its log has diverged from
+/// the leader's unnoticed, so that their batch boundaries differ.
 RecordBatch tail_of_batch(RecordBatch batch, Offset offset) {
     const auto skipped = static_cast<std::int32_t>(offset - batch.base_offset);
     batch.base_offset = offset;

@@ -27,10 +27,10 @@ struct Verification {
 struct FollowerFetch {
     BrokerId follower = no_broker;
     std::int64_t broker_epoch = -1;
-    Epoch leader_epoch = no_epoch;  ///< As the follower knows it.
+    Epoch leader_epoch = no_epoch;  ///< The leader epoch that the follower knows.
     Offset offset = 0;
     Epoch last_fetched_epoch = no_epoch;
-    /// It stands for `replica.fetch.max.bytes`: a megabyte of small records.
+    /// Stands in for `replica.fetch.max.bytes`: about a megabyte of small records.
     std::int32_t max_records = 10'000;
 };
 
@@ -54,44 +54,50 @@ public:
 
     const Log& log() const { return log_; }
     bool is_leader() const { return state_.leader == self_; }
-    /// As this broker knows it. After a crash it knows no leader until the next `apply`.
+    /// The partition's state as this broker knows it. After a crash, the state has no leader until
+    /// the next `apply`.
     const PartitionState& state() const { return state_; }
-    /// The broker has new metadata, and `state` is this partition in it. The state may be
-    /// unchanged, or older than the answer to an ISR change.
+    /// Applies new metadata, in which `state` is this partition's entry. The entry is ignored if it
+    /// is unchanged, or older than the state from the answer to an ISR change.
     void apply(const PartitionState& state, const Metadata& metadata, Instant now);
 
-    // As the leader.
+    // Methods for the leader.
 
-    /// Call it before `append` for a producer's transactional batch. If the coordinator then
-    /// refuses the batch, the producer's later batches cannot overtake it.
+    /// Call this before `append` for a producer's transactional batch. It remembers the sequence
+    /// number, so that later batches cannot overtake this one if the coordinator refuses it.
     Verification start_verification(const RecordBatch& batch);
     /// Appends a producer's batch, or a marker of the transaction coordinator.
     AppendResult append(RecordBatch batch, Acks acks, Instant now);
-    /// The answer to an `acks=all` append that ends at this offset. Nothing while it must wait.
+    /// The result of an `acks=all` append that ends at this offset, or nullopt while the append
+    /// still waits for replication.
     std::optional<Error> acknowledgement(Offset end_offset) const;
-    /// A consumer's fetch. It stops after the batch that reaches `max_records`.
+    /// Serves a consumer's fetch. Reading stops after the batch that reaches `max_records`.
     FetchResult read(Offset offset, std::int32_t max_records, Isolation isolation) const;
-    /// Notes how far a follower is, which may move the high watermark or start an ISR change.
+    /// Serves a follower's fetch and records the follower's position. This may move the high
+    /// watermark or start an ISR change.
     FetchResult serve(const FollowerFetch& fetch, const Metadata& metadata, Instant now);
-    /// The answer to a follower's fetch that has waited for records. It changes nothing.
+    /// Reads for a follower's fetch that has waited for records. Unlike `serve`, changes no state.
     FetchResult read(const FollowerFetch& fetch) const;
-    /// Starts an ISR change if followers lag. Kafka calls it every half `replica.lag.time.max.ms`.
+    /// Proposes to remove lagging followers from the ISR. Kafka runs this check twice per
+    /// `replica.lag.time.max.ms`.
     void check_lag(const Metadata& metadata, Instant now);
-    /// The change that waits for the controller's answer, or null. Send it until one arrives.
+    /// The ISR change that waits for the controller's answer, or null. The caller must resend it
+    /// until an answer arrives.
     const IsrChange* pending_isr_change() const;
     /// An answer to a change that is no longer pending is ignored.
     void isr_change_answered(const IsrChange& change, const IsrAnswer& answer, Instant now);
 
-    // As a follower.
+    // Methods for a follower.
 
     FollowerFetch next_fetch(std::int64_t broker_epoch) const;
-    /// Appends or truncates. It ignores the answer to a fetch that it would not send any more.
+    /// Applies the leader's answer to a fetch, by appending or truncating. Ignores the answer if
+    /// the fetch is stale, because the leader epoch or the end of the log has changed since.
     void fetched(const FollowerFetch& fetch, const FetchResult& result);
 
-    // The disk.
+    // Flushes, retention and crashes.
 
     void flush() { log_.flush(); }
-    /// Saves the high watermark, which a crash otherwise sets back.
+    /// Saves the high watermark. After a crash the replica restarts from the saved value.
     void checkpoint() { checkpointed_high_watermark_ = log_.high_watermark(); }
     /// Deletes the batches below the high watermark that are older than the topic's retention.
     void apply_retention(Instant now);
@@ -117,16 +123,18 @@ private:
         Instant last_fetch = long_ago;
         Instant last_caught_up = long_ago;
 
-        /// A fenced broker may not join the ISR, nor one whose fetch is from before its restart.
+        /// Whether the follower may join the ISR. It may not if it is fenced, or if its last fetch
+        /// is from before its restart.
         bool is_eligible() const;
     };
     struct Proposal {
         IsrChange change;
         BrokerId joining = no_broker;
-        /// The controller has refused it as out of date. Only new metadata ends it.
+        /// The controller refused the change as out of date. It stays until new metadata arrives.
         bool awaits_metadata = false;
     };
-    /// The lowest sequence of a producer that has waited for the coordinator's answer.
+    /// The lowest sequence number among a producer's batches that were sent to the transaction
+    /// coordinator for verification and are not written yet.
     struct Unverified {
         std::int16_t epoch = -1;
         std::int32_t sequence = 0;

@@ -39,8 +39,8 @@ bool Replica::is_caught_up(const Follower& follower, Instant now) const {
            now - follower.last_caught_up <= cluster_.replica_lag_time_max;
 }
 
-// The controller may have accepted a change whose answer has not arrived. So a follower counts from
-// the moment when it is proposed, and until its removal is confirmed.
+// The maximal ISR includes a follower from when its addition is proposed until its removal is
+// confirmed, because the controller may have accepted a change whose answer has not arrived.
 bool Replica::is_in_maximal_isr(BrokerId broker) const {
     return has_broker(state_.isr, broker) || (proposal_ && proposal_->joining == broker);
 }
@@ -49,7 +49,8 @@ void Replica::advance_high_watermark(Instant now) {
     if (is_under_min_isr()) return;
     Offset replicated = log_.end_offset();
     for (const Follower& follower : followers_) {
-        // Without waiting for a follower that is about to join, it might never reach the mark.
+        // Also wait for a follower that is about to join the ISR. Without this it might never catch
+        // up with the high watermark.
         const bool is_about_to_join = is_caught_up(follower, now) && follower.is_eligible();
         if (is_in_maximal_isr(follower.id) || is_about_to_join)
             replicated = std::min(replicated, follower.end_offset);
@@ -152,7 +153,7 @@ FetchResult Replica::read(const FollowerFetch& fetch) const {
 }
 
 FetchResult Replica::serve(const FollowerFetch& fetch, const Metadata& metadata, Instant now) {
-    // The answer has the high watermark from before this fetch, as Kafka's has.
+    // As in Kafka, the answer carries the high watermark from before this fetch.
     FetchResult result = read(fetch);
     if (result.error != Error::none || result.divergence) return result;
     const auto follower = std::ranges::find(followers_, fetch.follower, &Follower::id);
@@ -161,8 +162,8 @@ FetchResult Replica::serve(const FollowerFetch& fetch, const Metadata& metadata,
     if (!follower->registration.is_fenced && fetch.broker_epoch < follower->registration.epoch)
         return {.error = Error::not_leader_or_follower};
 
-    // Under load a follower is never at the end. It was caught up at its last fetch if it now has
-    // all that the leader had then.
+    // Under load a follower never reaches the end of the log. So it counts as caught up at the time
+    // of its last fetch if it has everything that the leader had at that time.
     if (fetch.offset >= log_.end_offset())
         follower->last_caught_up = now;
     else if (fetch.offset >= follower->leader_end_at_last_fetch)

@@ -11,7 +11,8 @@ namespace {
 constexpr Duration max_transaction_timeout = std::chrono::minutes{15};
 /// `transaction.abort.timed.out.transaction.cleanup.interval.ms`
 constexpr Duration transaction_scan_interval = std::chrono::seconds{10};
-/// One more epoch is kept in reserve, to fence the producer that has this one.
+/// The highest epoch that a producer is given. One more is kept in reserve, so that this producer
+/// can still be fenced.
 constexpr std::int16_t last_producer_epoch = std::numeric_limits<std::int16_t>::max() - 1;
 
 Error as_verification_error(Error error) {
@@ -51,7 +52,8 @@ TransactionCoordinator::Initialized TransactionCoordinator::init_producer(
 Error TransactionCoordinator::raise_epoch(Transaction& transaction, ProducerEpoch current) {
     ProducerEpoch& producer = transaction.producer;
     if (current.id != no_producer && current.epoch != producer.epoch) {
-        // Kafka tries to raise an epoch that is used up before it compares the two, and fails.
+        // If the epochs are exhausted, Kafka fails here: it tries to raise the epoch before it
+        // compares the request's epoch with its own.
         if (producer.epoch >= last_producer_epoch) return Error::unknown_server_error;
         if (current.epoch != transaction.previous_epoch) return Error::producer_fenced;
         transaction.previous_id = no_producer;

@@ -12,17 +12,17 @@
 
 namespace redeliver::model::kafka {
 
-/// The end of a transaction that has been decided, and whose markers must now be written.
+/// The commit or abort markers that must be written for a transaction whose result is decided.
 struct Markers {
     std::string transactional_id;
     ProducerEpoch producer = {};
     TransactionResult result{};
     std::vector<TopicPartition> partitions = {};
-    std::vector<std::string> groups = {};  ///< Those whose offsets are in the transaction.
+    std::vector<std::string> groups = {};  ///< The groups with offsets in the transaction.
 };
 
-/// Producer ids and transactions, in the protocol before KIP-890's second part: clients add
-/// partitions themselves, and the epoch does not change with each transaction.
+/// Manages producer ids and transactions. It follows the protocol before KIP-890 part 2: clients
+/// add partitions themselves, and the epoch does not change with each transaction.
 class TransactionCoordinator {
 public:
     struct Initialized {
@@ -38,9 +38,10 @@ public:
                          const std::vector<TopicPartition>& partitions, Instant now);
     Error add_offsets(const std::string& transactional_id, ProducerEpoch producer,
                       const std::string& group, Instant now);
-    /// What a broker asks before it accepts a write into a transaction (KIP-890, first part).
-    /// The errors are those that the broker passes on: a fenced producer gets
-    /// `invalid_producer_epoch`, and a write that was not added gets `invalid_txn_state`.
+    /// Checks that the partition or group is in the producer's open transaction. A broker asks this
+    /// before it accepts a transactional write (KIP-890 part 1), and passes the error on: a fenced
+    /// producer gets `invalid_producer_epoch`, and a partition or group that was not added gets
+    /// `invalid_txn_state`.
     Error verify(const std::string& transactional_id, ProducerEpoch producer,
                  TopicPartition partition) const;
     Error verify(const std::string& transactional_id, ProducerEpoch producer,
@@ -52,7 +53,7 @@ public:
     const std::vector<Markers>& pending_markers() const { return pending_markers_; }
     void markers_written(const std::string& transactional_id);
 
-    /// The first instant at which `expire` has something to do.
+    /// The earliest time at which a transaction is aborted for its timeout. Call `expire` then.
     std::optional<Instant> next_deadline() const;
     /// Aborts the transactions that have timed out. Kafka looks for them every ten seconds.
     void expire(Instant now);
@@ -61,14 +62,14 @@ private:
     enum class State : std::uint8_t { empty, ongoing, preparing, complete };
     struct Transaction {
         ProducerEpoch producer = {};
-        /// The values before the last InitProducerId, by which a retry of it is recognised.
-        /// Kafka forgets the id with the next request that it accepts.
+        /// The producer id and epoch before the last InitProducerId, kept to recognise a retry of
+        /// that request. Kafka forgets the id with the next request that it accepts.
         ProducerId previous_id = no_producer;
         std::int16_t previous_epoch = -1;
         Duration timeout{};
         State state = State::empty;
-        TransactionResult result{};  ///< While preparing or complete.
-        Instant aborts_at{};         ///< While ongoing.
+        TransactionResult result{};  ///< Valid while preparing or complete.
+        Instant aborts_at{};         ///< When an ongoing transaction times out.
         std::set<TopicPartition> partitions = {};
         std::set<std::string> groups = {};
     };

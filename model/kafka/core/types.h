@@ -13,8 +13,8 @@ using sim::Duration;
 using sim::Instant;
 
 using Offset = std::int64_t;
-using BrokerId = std::int32_t;  ///< From 1.
-using Epoch = std::int32_t;     ///< Of a leader, a partition, a group or a member.
+using BrokerId = std::int32_t;  ///< Broker ids start at 1.
+using Epoch = std::int32_t;     ///< The epoch of a leader, a partition, a group or a member.
 using ProducerId = std::int64_t;
 using TopicId = std::uint32_t;  ///< From 0, in the order of creation.
 
@@ -29,7 +29,7 @@ struct TopicPartition {
     auto operator<=>(const TopicPartition&) const = default;
 };
 
-/// A producer that is idempotent or transactional.
+/// The id and epoch of an idempotent or transactional producer.
 struct ProducerEpoch {
     ProducerId id = no_producer;
     std::int16_t epoch = -1;
@@ -90,7 +90,7 @@ enum class Error : std::int16_t {
     stale_member_epoch = 113
 };
 
-/// `NOT_LEADER_OR_FOLLOWER`
+/// Kafka's name for the error, such as `NOT_LEADER_OR_FOLLOWER`.
 std::string_view name_of(Error error);
 
 }  // namespace redeliver::model::kafka
