@@ -18,15 +18,15 @@ using namespace std::chrono_literals;
 /// `fetch.max.wait.ms` and `replica.fetch.wait.max.ms`.
 constexpr Duration fetch_wait = 500ms;
 constexpr Duration idle_fetch_wait = 10 * fetch_wait;
-/// It stands for `max.partition.fetch.bytes`.
+/// Stands in for `max.partition.fetch.bytes`, as a number of records.
 constexpr std::int32_t max_partition_fetch_records = 2000;
 
 Offset readable_end(const Log& log, Isolation isolation) {
     return isolation == Isolation::read_committed ? log.last_stable_offset() : log.high_watermark();
 }
 
-/// Where the consumer's view of the log ends, if the log was truncated below its position
-/// (KIP-320).
+/// If the log was truncated below the consumer's position, returns the offset at which the two
+/// diverge (KIP-320).
 std::optional<Offset> divergence_of(const ConsumerFetchRequest::Entry& entry, const Log& log) {
     if (entry.last_epoch == no_epoch) return {};
     const std::deque<RecordBatch>& batches = log.batches();
@@ -97,7 +97,7 @@ void Broker::note_outdated_fetch() {
 
 void Broker::complete_waiting() {
     sim::World& world = cluster_.world();
-    // A broker that is paused answers nothing. Its timer fires when it goes on.
+    // A paused broker answers nothing. The timer fires when the broker resumes.
     if (world.node(node_).is_paused) return world.set_timer(node_, world.now());
     Instant next = cluster_.coordinator().next_deadline(id_);
     for (std::size_t i = 0; i < produces_.size();) {
@@ -182,7 +182,7 @@ bool Broker::complete(WaitingProduce& waiting) {
                                                ? Error::not_leader_or_follower
                                                : replica->acknowledgement(result.end_offset);
         is_complete &= error.has_value();
-        // An answer is final, whatever happens while the other partitions wait.
+        // This partition's result is final, whatever happens while the other partitions wait.
         if (error) result = {.error = *error, .base_offset = result.base_offset};
     }
     if (is_complete) cluster_.reply(waiting.exchange, {.body = *std::move(waiting.results)});
@@ -241,8 +241,8 @@ bool Broker::complete(WaitingFetch& waiting) {
         for (const ReplicaFetchRequest::Entry& entry : follower->entries) {
             const Replica* const replica = led(entry.partition);
             is_ready |= replica == nullptr || replica->log().end_offset() > entry.fetch.offset;
-            // The follower learns the high watermark only from the next answer, and it rejoins the
-            // ISR only by a fetch.
+            // Do not hold the fetch for long if the follower has an old high watermark or is out of
+            // the ISR. It learns the watermark only from an answer, and rejoins only by fetching.
             is_outdated |= replica != nullptr &&
                            (replica->log().high_watermark() > entry.high_watermark ||
                             std::ranges::count(replica->state().isr, entry.fetch.follower) == 0);

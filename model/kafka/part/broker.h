@@ -12,7 +12,8 @@
 
 namespace redeliver::model::kafka {
 
-/// One broker on its node. broker.cpp serves requests, and broker_tasks.cpp has its own threads.
+/// One simulated broker on its node. broker.cpp serves requests, and broker_tasks.cpp has the
+/// background threads.
 class Broker final : public sim::Service, public sim::Obedient {
 public:
     Broker(Cluster& cluster, BrokerId id);
@@ -22,7 +23,8 @@ public:
     const Replica* replica(TopicPartition partition) const { return find(partition); }
     /// Answers the waiting requests that can be answered, and sets the timer for the others.
     void complete_waiting();
-    /// A fetch that waits here is outdated.
+    /// Call this when a waiting fetch has been marked as outdated (see `OutdatedFlag`). Wakes the
+    /// broker, so that it shortens the wait.
     void note_outdated_fetch();
 
     void on_request(sim::ExchangeId exchange) override;
@@ -35,11 +37,13 @@ public:
     void relent(std::string_view words) override;
 
 private:
-    /// A broker reads the next request of a connection only after it has answered the last one.
+    /// A produce request that is not answered yet. A broker reads the next request of a connection
+    /// only after it has answered the previous one.
     struct WaitingProduce {
         sim::ExchangeId exchange;
         sim::SessionNumber session = 0;
-        /// Nothing until its turn has come.
+        /// Unset until the earlier requests of the connection are answered and this one is
+        /// appended.
         std::optional<std::vector<AppendResult>> results = {};
         Instant flushed_at{};
     };
@@ -48,17 +52,17 @@ private:
         Instant since;
         Instant until;
     };
-    /// The thread that copies the partitions of one leader.
+    /// State of the thread that replicates partitions from one leader.
     struct Fetcher {
         Signal has_work;
         OutdatedFlag is_outdated = std::make_shared<bool>();
     };
 
     Replica* find(TopicPartition partition) const;
-    /// Null unless it believes that it leads the partition.
+    /// The partition's replica if this broker believes that it is the leader, or null.
     Replica* led(TopicPartition partition) const;
     ProduceRequest& produce_request(sim::ExchangeId exchange);
-    /// Whether the batch belongs to an open transaction.
+    /// Checks that the batch belongs to an open transaction.
     Error verify(const std::string& transactional_id, TopicPartition partition, Replica& replica,
                  const RecordBatch& batch);
     void append(WaitingProduce& waiting);
@@ -68,12 +72,13 @@ private:
     bool has_answer(const ConsumerFetchRequest& request) const;
     FetchResult read(const ConsumerFetchRequest::Entry& entry, Isolation isolation) const;
     Reply list_offsets(const ListOffsetsRequest& request) const;
-    /// When the disk has finished one more flush.
+    /// Queues one more flush on the disk, and returns the time at which it will finish.
     Instant flush_done();
-    /// After anything that may have changed the replica.
+    /// Call this after anything that may have changed the replica. Reports removed batches and the
+    /// high watermark to the tracker, and wakes the thread that sends ISR changes.
     void follow_up(TopicPartition partition, Replica& replica);
 
-    // Its threads.
+    // The broker's background threads.
     void boot(sim::World& world);
     void keep_session(sim::Process& self);
     void apply(View view);
@@ -93,7 +98,7 @@ private:
     sim::NodeId node_ = sim::NodeId::none;
     std::vector<std::vector<std::unique_ptr<Replica>>> replicas_;  // By topic and partition.
 
-    // A crash loses the rest.
+    // The members below are lost in a crash.
     View view_;
     std::int64_t epoch_;
     std::vector<WaitingProduce> produces_;

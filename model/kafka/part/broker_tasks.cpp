@@ -17,7 +17,7 @@ constexpr Duration controller_timeout = 4500ms;
 constexpr Duration controller_backoff = 500ms;
 constexpr Duration replica_socket_timeout = 30s;
 constexpr Duration replica_fetch_backoff = 1s;
-/// A follower and its new leader learn of an election at nearly the same time.
+/// Short, because a follower and its new leader learn of an election at nearly the same time.
 constexpr Duration partition_error_backoff = 100ms;
 constexpr Duration checkpoint_interval = 5s;
 /// Linux writes dirty pages back after this time.
@@ -27,7 +27,8 @@ constexpr Duration retention_check_interval = 5min;
 }  // namespace
 
 void Broker::boot(sim::World& world) {
-    // A trial starts with a cluster that is up.
+    // On the first boot the broker is already registered, so that a trial starts with a running
+    // cluster. After a crash, `epoch_` is -1 and the broker must register again.
     if (epoch_ != -1) apply(cluster_.controller().view());
     for (const auto task :
          {&Broker::keep_session, &Broker::send_isr_changes, &Broker::run_periodic_tasks})

@@ -33,7 +33,7 @@ public:
         std::function<void(RarePath)> reach;
     };
 
-    /// The options must have no refusal.
+    /// Check the options first: `refusal_of(options)` must return nothing.
     Cluster(Host host, ClusterOptions options);
     ~Cluster() override;
     Cluster(const Cluster&) = delete;
@@ -43,21 +43,22 @@ public:
     void tables(std::vector<Table>& all) const override;
     std::uint64_t changes() const override { return changes_; }
     std::optional<Backlog> backlog() const override;
-    /// `leader` and `follower` are those of the partition that was last written or polled.
+    /// Role names by which a fault can target a broker. Plain `leader` and `follower` refer to the
+    /// partition that was last written or polled.
     std::vector<std::string> selectors() const override;
     sim::NodeId select(std::string_view selector) const override;
 
     /// Throws std::logic_error for a topic that the options do not have.
     TopicId topic_id(std::string_view name) const;
-    /// `orders-0`
+    /// The partition's name, such as `orders-0`.
     std::string name_of(TopicPartition partition) const;
     /// The records of the topic that the group has not committed, as a monitor would see them.
     std::uint64_t lag(const std::string& group, std::string_view topic) const;
-    /// Gives a topic so many partitions in all. It blocks the calling actor. Kafka cannot remove
-    /// partitions, so a smaller number gets INVALID_REQUEST.
+    /// Grows a topic to `total` partitions, and blocks the calling actor until that is done. Kafka
+    /// cannot remove partitions, so a smaller number gets INVALID_REQUEST.
     Error create_partitions(std::string_view topic, std::int32_t total);
 
-    // The rest is for its own nodes and clients.
+    // The methods below are for the cluster's own nodes and clients.
 
     const ClusterOptions& options() const { return options_; }
     const Host& host() const { return host_; }
@@ -69,22 +70,23 @@ public:
 
     Ticket send(sim::Process& self, sim::ConnectionId connection, Request request, Duration timeout,
                 sim::Subject about = sim::Subject::none);
-    /// The request of an exchange, until it is answered.
+    /// The request of this exchange (one request and its reply). Valid until it is answered.
     Request& request(sim::ExchangeId exchange) { return exchanges_[exchange].request; }
-    /// Does nothing if the client is gone.
+    /// Sends the reply, unless the client is gone.
     void reply(sim::ExchangeId exchange, Reply reply);
 
-    /// It stands for the random id that a member of the consumer protocol gives itself.
+    /// Replaces the random member id that a client of the consumer protocol generates.
     std::uint32_t next_member_number() { return ++members_; }
-    /// A client may now wait so long for an answer. A trial with work left does not end before.
+    /// Notes that a client may wait up to `longest` for an answer. A trial that has unfinished work
+    /// does not end before then.
     void note_wait(Duration longest) {
         waits_until_ = std::max(waits_until_, world().now() + longest);
     }
     void note_change() { ++changes_; }
     void note_use(TopicPartition partition) { last_used_ = partition; }
-    /// `orders-0, orders-2`
+    /// Lists partitions, and names each topic once: `orders-0,2 payments-1`.
     std::string names_of(const std::vector<TopicPartition>& partitions) const;
-    /// `kafka-1, kafka-3`, or `none`.
+    /// Lists brokers, such as `kafka-1, kafka-3`. An empty list gives `none`.
     static std::string names_of(const std::vector<BrokerId>& brokers);
     template <class Step>
     void record(sim::NodeId actor, std::string_view what, std::string_view how) {
@@ -108,7 +110,7 @@ private:
     Instant waits_until_{};
 };
 
-/// `kafka-1`
+/// The name of the broker's node, such as `kafka-1`.
 std::string broker_name(BrokerId id);
 
 }  // namespace redeliver::model::kafka

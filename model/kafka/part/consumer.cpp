@@ -29,7 +29,8 @@ ConsumerConfig ConsumerConfig::defaults_of(Client client, std::string group) {
                 .isolation = Isolation::read_committed,
                 .max_poll_records = 1};
     case Client::sarama:
-        // Its timer commits only what the application has marked, which is a manual commit here.
+        // sarama's timer commits only offsets that the application has marked. The model treats
+        // that as a manual commit.
         return {.group = std::move(group),
                 .auto_commit = AutoCommit::off,
                 .max_poll_records = 1,
@@ -153,7 +154,7 @@ void ConsumerThreads::find_positions(Instant deadline) {
             if (std::exchange(owned.reset, {}) == OffsetReset::latest)
                 cluster_.tracker().position_reset(node_, config_.group, each);
             else if (owned.committed == no_offset)
-                owned.committed = each.offset;  // To commit the start of the log changes nothing.
+                owned.committed = each.offset;  // No need to commit the start of the log.
         }
     }
     lacks_positions_ = std::ranges::any_of(
@@ -223,7 +224,8 @@ Error ConsumerThreads::commit(const std::vector<PartitionOffset>& offsets, Insta
     Error error = Error::none;
     for (std::uint32_t failures = 0;; ++failures) {
         const GroupMember member = member_;
-        // The coordinator would take a commit without a member for that of an admin tool.
+        // Fail locally without a member id: the coordinator would treat the commit as one from an
+        // admin tool.
         error = member.member_id.empty() || has_lost_partitions_
                     ? Error::unknown_member_id
                     : ask_coordinator(OffsetCommitRequest{member, offsets}, deadline, about).error;

@@ -13,17 +13,18 @@
 
 namespace redeliver::model::kafka {
 
-/// Who commits the consumer's position, which is past all that `poll` has returned.
+/// When the consumer commits its position automatically. The position is past every record that
+/// `poll` has returned.
 enum class AutoCommit : std::uint8_t {
     off,
-    in_poll,       ///< The next `poll` after each interval, as in the Java client.
-    in_background  ///< A timer, even while a record is being processed, as in librdkafka.
+    in_poll,       ///< In the next `poll` after each interval, as in the Java client.
+    in_background  ///< On a timer, even during processing, as in librdkafka.
 };
 
 /// The defaults are those of the Java client.
 struct ConsumerConfig {
     std::string group = {};
-    std::string client_id = {};  ///< The name of the actor, if it is empty.
+    std::string client_id = {};  ///< If empty, the actor's name is used.
     GroupProtocol protocol = GroupProtocol::eager;
     AutoCommit auto_commit = AutoCommit::in_poll;
     Duration auto_commit_interval = std::chrono::seconds{5};
@@ -42,7 +43,7 @@ struct ConsumerConfig {
 
 std::optional<Refusal> refusal_of(const ConsumerConfig& config);
 
-/// `record->value` is its value, and so on.
+/// A record that `poll` returned. Reach its fields with `->`, as in `record->value`.
 struct ConsumerRecord {
     std::string_view topic;
     TopicPartition partition;
@@ -50,11 +51,11 @@ struct ConsumerRecord {
     std::shared_ptr<const Record> record;
 
     const Record* operator->() const { return record.get(); }
-    /// Empty if it has no such header.
+    /// The header's value, or an empty string if the record has no such header.
     std::string_view header(std::string_view name) const;
 };
 
-/// They run inside `poll` and `close`.
+/// Callbacks for changes to the assignment. They run inside `poll` and `close`.
 struct RebalanceListener {
     using Callback = std::function<void(const std::vector<TopicPartition>&)>;
     Callback on_assigned = {};
@@ -66,30 +67,31 @@ struct RebalanceListener {
 
 class ConsumerThreads;
 
-/// A Kafka consumer of the actor that made it. Only one of the actor's processes may use it.
+/// A simulated Kafka consumer. It belongs to the actor that created it, and only one of that
+/// actor's processes may use it.
 class Consumer {
 public:
-    /// Throws std::logic_error if the configuration has a refusal.
+    /// Throws std::logic_error if the configuration is invalid (see `refusal_of`).
     Consumer(Cluster& cluster, const ConsumerConfig& config);
-    /// Without `close`, the group waits for the session timeout.
+    /// Does not leave the group. Unless you call `close`, the group waits for the session timeout.
     ~Consumer();
     Consumer(const Consumer&) = delete;
     Consumer& operator=(const Consumer&) = delete;
 
-    /// Call it once.
+    /// Subscribes to the topics. You may call this only once.
     void subscribe(const std::vector<std::string>& topics, RebalanceListener listener = {});
     /// Takes part in rebalances, and returns records as soon as there are any.
     std::vector<ConsumerRecord> poll(Duration timeout);
 
-    /// Commits the positions that have moved. It blocks, and retries passing errors for a minute.
+    /// Commits the positions that have moved. Blocks, and retries transient errors for a minute.
     Error commit();
-    /// Each offset is that of the next record to read.
+    /// Commits these offsets. Each is the offset of the next record to read.
     Error commit(const std::vector<PartitionOffset>& offsets);
 
     std::vector<TopicPartition> assignment() const;
     /// The positions that differ from the last commit that this consumer knows of.
     std::vector<PartitionOffset> uncommitted() const;
-    /// For `Producer::send_offsets_to_transaction`.
+    /// The consumer's member id and generation, for `Producer::send_offsets_to_transaction`.
     GroupMember group_metadata() const;
 
     // These do nothing for a partition that is not assigned. A rebalance that takes a partition
@@ -107,10 +109,10 @@ private:
     std::shared_ptr<ConsumerThreads> threads_;
 };
 
-/// How members of a classic group write subscriptions and assignments.
+/// Serializes the subscriptions and assignments that members of a classic group exchange.
 std::string encode_partitions(const std::vector<TopicPartition>& partitions);
 std::vector<TopicPartition> decode_partitions(std::string_view bytes);
-/// `payment-1` for the member `payment-1-7`.
+/// The client id within a member id: `payment-1` for the member `payment-1-7`.
 std::string_view client_of_member(std::string_view member_id);
 
 }  // namespace redeliver::model::kafka

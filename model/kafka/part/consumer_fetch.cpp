@@ -41,7 +41,8 @@ void ConsumerThreads::run_fetcher(sim::Process& self, BrokerId broker) {
     std::uint32_t failures = 0;
     while (!is_closed_) {
         request.entries.clear();
-        // A fetch without the partitions that still have records would keep them waiting.
+        // Do not fetch while a partition from this broker still has buffered records. The fetch
+        // would leave it out, and its next records would be delayed until that fetch returns.
         bool has_records = false;
         for (const auto& [partition, owned] : assigned_) {
             if (owned.is_paused || owned.position == no_offset) continue;

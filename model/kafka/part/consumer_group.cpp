@@ -14,7 +14,7 @@ namespace redeliver::model::kafka {
 
 namespace {
 
-/// In a subscription, a topic is written as this partition of it.
+/// In an encoded subscription, this partition number means "subscribed to the topic".
 constexpr std::int32_t whole_topic = -1;
 
 std::vector<TopicPartition> without(const std::vector<TopicPartition>& all,
@@ -172,7 +172,7 @@ void ConsumerThreads::join_classic_group() {
         if (joined.leader == joined.member_id) sync.assignments = assign(joined);
         reply = ask_coordinator(std::move(sync), deadline);
     }
-    if (membership_ != Membership::joining) return;  // It was closed.
+    if (membership_ != Membership::joining) return;  // The consumer was closed meanwhile.
     if (reply.error == Error::none) {
         membership_ = Membership::member;
         new_assignment_ = decode_partitions(std::get<SyncAnswer>(reply.body).assignment);
@@ -204,7 +204,7 @@ Duration ConsumerThreads::send_consumer_heartbeat() {
         member_ = {config_.group,
                    config_.client_id + '-' + std::to_string(cluster_.next_member_number()),
                    ConsumerHeartbeat::joins};
-    // Its partitions may belong to a member that is dead, or that does not poll.
+    // The join may take long: the partitions may belong to a member that is dead or does not poll.
     if (membership_ == Membership::joining)
         cluster_.note_wait(std::max(cluster_.options().groups.consumer_session_timeout,
                                     config_.max_poll_interval));
@@ -214,7 +214,7 @@ Duration ConsumerThreads::send_consumer_heartbeat() {
     const Reply reply = ask_coordinator(beat, self().now() + config_.heartbeat_interval);
     if (membership_ == Membership::outside) return {};
     if (reply.error != Error::none) {
-        // The coordinator may have moved this member on, and then needs the whole request.
+        // The lost answer may have changed this member's epoch, so send a full heartbeat next.
         must_report_assignment_ = true;
         handle_group_error(reply.error);
         self().sleep_for(backoff(1));
@@ -240,7 +240,8 @@ void ConsumerThreads::handle_group_error(Error error) {
                                    "the coordinator answers " + std::string(name_of(error)));
     const std::string member_id = member_.member_id;
     forget_membership();
-    // The coordinator still knows this member, and would wait for it under its old id.
+    // Keep the member id if the coordinator still knows it. With a new id, the coordinator would
+    // wait for the old member.
     if (error != Error::unknown_member_id)
         member_ = {
             config_.group, member_id,

@@ -22,20 +22,21 @@ private:
         Offset position = no_offset;
         Epoch last_epoch = no_epoch;
         Offset committed = no_offset;
-        /// Without a position: where to start. Nothing means at the committed offset.
+        /// Where to start while there is no position. Unset means at the committed offset.
         std::optional<OffsetReset> reset = {};
         bool is_paused = false;
-        /// Fetched and not returned yet. Markers and aborted batches have no records.
+        /// Batches that were fetched but not yet returned by `poll`. Transaction markers and
+        /// aborted batches have no records.
         std::deque<RecordBatch> buffer = {};
         BrokerId fetched_from = no_broker;
     };
-    /// Its place in the group. The caller's thread starts each join, and the heartbeat thread
-    /// carries it out.
+    /// The consumer's state in its group. The caller's thread starts each join, and the heartbeat
+    /// thread carries it out.
     enum class Membership : std::uint8_t { outside, joining, member };
 
     void wake_threads() override;
 
-    // On the caller's thread.
+    // These methods run on the caller's thread.
     bool has_rebalance_work() const;
     void take_part_in_rebalance();
     void apply_assignment(const std::vector<TopicPartition>& partitions);
@@ -53,7 +54,7 @@ private:
     void run_heartbeats(sim::Process& self);
     void join_classic_group();
     std::vector<SyncGroup::Assignment> assign(const JoinAnswer& joined);
-    /// Each returns when the next one is due.
+    /// Each sends one heartbeat, and returns the time until the next is due.
     Duration send_classic_heartbeat();
     Duration send_consumer_heartbeat();
     void handle_group_error(Error error);
@@ -62,17 +63,19 @@ private:
     std::vector<std::int32_t> partition_counts() const;
 
     void run_fetcher(sim::Process& self, BrokerId broker);
-    /// False if a partition had an error.
+    /// Buffers the results of a fetch. Returns false if a partition had an error that calls for new
+    /// metadata.
     bool store(BrokerId broker, const ConsumerFetchRequest& request,
                std::vector<FetchResult>& results);
-    /// A partition can be fetched that could not be before.
+    /// Call this when a partition becomes fetchable. Starts missing fetchers, and marks waiting
+    /// fetches as outdated.
     void restart_fetches();
 
     ConsumerConfig config_;
     std::vector<TopicId> topics_;
     RebalanceListener listener_;
     std::map<TopicPartition, OwnedPartition> assigned_;
-    std::deque<TopicPartition> buffered_;  // In the order in which their records came.
+    std::deque<TopicPartition> buffered_;  // Partitions with buffered records, oldest first.
     bool lacks_positions_ = false;
     bool is_polling_ = false;
     Instant last_poll_{};
@@ -85,7 +88,9 @@ private:
     bool has_lost_partitions_ = false;
     bool must_report_assignment_ = false;
     std::optional<std::vector<TopicPartition>> new_assignment_;
-    std::vector<std::int32_t> counts_when_assigned_;  // Empty unless it leads a classic group.
+    // Partitions per topic when this consumer last computed the assignment. Empty unless it leads a
+    // classic group.
+    std::vector<std::int32_t> counts_when_assigned_;
     Signal heartbeat_has_work_;
 
     std::map<BrokerId, OutdatedFlag> fetchers_;

@@ -28,7 +28,8 @@ ControllerNode::ControllerNode(Cluster& cluster)
                                  place_replicas(id, 0, topics[id].partitions));
         cluster.coordinator().groups().set_partitions(id, topics[id].partitions);
     }
-    // The first broker leads partition 0, so that a story can crash one role without the other.
+    // The last broker is the coordinator, while the first leads partition 0. So a story can crash
+    // one role without the other.
     view_ = std::make_shared<ClusterView>(
         ClusterView{controller_.metadata(), cluster.options().brokers});
 }
@@ -148,7 +149,7 @@ void ControllerNode::record_changes(const Metadata& before, const Metadata& afte
             const TopicPartition partition{topic, static_cast<std::int32_t>(number)};
             const PartitionState& old = old_states[number];
             const PartitionState& state = states[number];
-            // Timelines stay short if they leave out the partitions that nobody has used.
+            // Skip partitions that no producer has used, to keep timelines short.
             if (state == old || !cluster_.tracker().is_used(partition)) continue;
             cluster_.world().set_cause(cause);
             if (state.isr.size() < old.isr.size()) cluster_.host().reach(RarePath::isr_shrank);
@@ -172,8 +173,8 @@ void ControllerNode::record_changes(const Metadata& before, const Metadata& afte
     }
 }
 
-/// In Kafka the transaction coordinator writes them. Here it cannot, because a simulated broker has
-/// no connection to itself.
+/// Writes the commit and abort markers of transactions. In Kafka the transaction coordinator does
+/// this. Here the controller does, because a simulated broker has no connection to itself.
 void ControllerNode::write_markers(sim::Process& self) {
     std::vector<sim::ConnectionId> connections;
     Coordinator& coordinator = cluster_.coordinator();
@@ -197,7 +198,8 @@ void ControllerNode::write_markers(sim::Process& self) {
                         reply.error != Error::none
                             ? reply.error
                             : std::get<std::vector<AppendResult>>(reply.body).front().error;
-                    // A newer epoch has ended this transaction already.
+                    // INVALID_PRODUCER_EPOCH means that a newer epoch has already ended this
+                    // transaction, so no retry is needed.
                     if (error == Error::none || error == Error::invalid_producer_epoch) break;
                 }
                 self.sleep_for(100ms);

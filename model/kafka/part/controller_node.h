@@ -8,16 +8,16 @@
 
 namespace redeliver::model::kafka {
 
-/// One node that stands for the quorum of controllers. It loses nothing when it crashes.
+/// One node that simulates the whole controller quorum. It loses no metadata when it crashes.
 class ControllerNode final : public sim::Service, public sim::Obedient {
 public:
     explicit ControllerNode(Cluster& cluster);
-    /// After the brokers, so that their nodes come first.
+    /// Adds the controller's node. Call this after creating the brokers, so their nodes come first.
     void add_node();
 
     sim::NodeId node() const { return node_; }
     const View& view() const { return view_; }
-    /// A transaction has been decided.
+    /// Wakes the thread that writes markers, because a transaction has been committed or aborted.
     void markers_pending() { markers_pending_.notify(); }
 
     void on_request(sim::ExchangeId exchange) override;
@@ -26,7 +26,7 @@ public:
     void on_crash(sim::CrashOf /*of*/) override { heartbeats_.clear(); }
     void on_restart() override;
 
-    // Admin commands are the brokers' business, but a story may send one to any node of the part.
+    // Admin commands are meant for brokers, but a story may send one to any Kafka node.
     bool understands(std::string_view words) const override;
     bool obey(std::string_view words, Duration lasts) override;
 

@@ -21,7 +21,7 @@ public:
     GroupCoordinator& groups() { return groups_; }
     TransactionCoordinator& transactions() { return transactions_; }
 
-    /// A broker has a new view, which may give it the role or take it away.
+    /// Call this when a broker gets new metadata, which may start or end its role as coordinator.
     void view_applied(BrokerId broker, const ClusterView& view);
     void broker_crashed(BrokerId broker);
     /// Answers a request about a group or a transaction, now or later.
@@ -30,7 +30,7 @@ public:
     Instant next_deadline(BrokerId broker) const;
     void expire(BrokerId broker);
     void markers_written(sim::NodeId writer, const Markers& markers);
-    /// The admin commands about groups. False if nothing has changed.
+    /// Runs an admin command about groups. Returns false if nothing has changed.
     bool obey(std::string_view words, Duration lasts);
 
 private:
@@ -44,7 +44,8 @@ private:
         OffsetCommitRequest commit;
     };
 
-    /// A broker that the controller has replaced could not write to the internal topics.
+    /// Whether both the broker and the controller regard this broker as the coordinator. In Kafka,
+    /// a coordinator that has been replaced could not write to the internal topics.
     bool is_active(BrokerId broker) const;
     std::optional<Reply> answer(BrokerId broker, sim::ExchangeId exchange);
     void send_answers();
@@ -57,7 +58,8 @@ private:
     BrokerId host_;
     RequestId next_request_ = 1;
     std::map<RequestId, Parked> parked_;
-    std::vector<PendingCommit> pending_commits_;  // Of open transactions, for the tracker.
+    // Offset commits of open transactions. The tracker gets them when the transaction commits.
+    std::vector<PendingCommit> pending_commits_;
 };
 
 }  // namespace redeliver::model::kafka

@@ -11,16 +11,17 @@ namespace redeliver::model::kafka {
 
 const PartInfo& kafka_part();
 
-/// The admin commands that a broker takes in a sim::Order.
+/// The admin commands that a broker accepts in a sim::Order.
 namespace orders {
 
-/// The broker fetches nothing from its leaders while the order lasts, but stays registered.
+/// The broker stops fetching from its leaders for the command's duration, but stays registered.
 inline constexpr std::string_view stall_replication = "stall replication";
 /// The next Produce request gets NOT_ENOUGH_REPLICAS.
 inline constexpr std::string_view refuse_produce = "refuse next Produce";
-/// Another consumer is a member of the settling group while the order lasts. It reads nothing.
+/// An extra consumer joins the group whose commits settle messages, for the command's duration. It
+/// reads nothing.
 inline constexpr std::string_view join_member = "join group";
-/// Followed by the name of a node, whose members lose their sessions.
+/// A prefix, followed by a node's name. The group members on that node lose their sessions.
 inline constexpr std::string_view expel = "expel ";
 
 }  // namespace orders
@@ -46,7 +47,7 @@ struct RarePathText {
     std::string_view meaning;
 };
 
-/// In the order of RarePath.
+/// The name and description of each RarePath (a coverage point), in the order of the enum.
 inline constexpr auto rare_paths = std::to_array<RarePathText>({
     {"leader_changed", "Another broker became the leader of a partition."},
     {"unclean_election", "A replica that was neither in sync nor eligible became the leader."},

@@ -81,8 +81,8 @@ void MessageTracker::leader_advanced(sim::NodeId broker, TopicPartition partitio
         replica.read(std::max(known.readable_end, log.start_offset()),
                      std::numeric_limits<std::int32_t>::max(), Isolation::read_committed);
     if (stable.error != Error::none) return;
-    // A replaced leader commits and acknowledges records for as long as its followers' fetches
-    // reach it. Once a successor has taken over, such records count only if that has them too.
+    // A replaced leader still commits and acknowledges records while its followers' fetches reach
+    // it. Once a new leader has taken over, such records count only if the new leader has them too.
     const auto continues = [&](BrokerId other) {
         const Replica* const next = cluster_.broker(other).replica(partition);
         return next != nullptr && next->is_leader() &&
@@ -249,7 +249,7 @@ std::uint64_t MessageTracker::unfinished() const {
     for (const auto& [group, subscription] : subscriptions_)
         if (subscription.is_open)
             for (const TopicId topic : subscription.topics) sum += lag(group, topic);
-    // The consumers may still be starting.
+    // Also count the lag of a settling group that has not subscribed: it may still be starting.
     for (TopicId topic = 0; topic < partitions_.size(); ++topic)
         if (const std::string& group = settling_group(topic);
             settles(group, topic) && !subscriptions_.contains(group))
@@ -261,7 +261,7 @@ std::uint64_t MessageTracker::unfinished() const {
             const BrokerId leader = metadata.partition(partition).leader;
             const Replica* const replica =
                 leader == no_broker ? nullptr : cluster_.broker(leader).replica(partition);
-            // Until a partition has a leader again, nobody knows what it holds.
+            // The contents of a partition without a leader are unknown, so count it as unfinished.
             if (replica == nullptr || !replica->is_leader()) {
                 ++sum;
                 continue;

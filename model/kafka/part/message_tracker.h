@@ -16,7 +16,7 @@ namespace redeliver::model::kafka {
 /// Whether a `read_committed` consumer must skip this batch.
 inline bool is_aborted(const RecordBatch& batch, const std::vector<AbortedTransaction>& aborted) {
     if (!batch.is_transactional) return false;
-    // They are in the order of their markers.
+    // `aborted` is sorted by marker offset.
     const auto later = std::ranges::upper_bound(aborted, batch.base_offset, {},
                                                 &AbortedTransaction::marker_offset);
     return std::any_of(later, aborted.end(), [&](const AbortedTransaction& each) {
@@ -24,8 +24,8 @@ inline bool is_aborted(const RecordBatch& batch, const std::vector<AbortedTransa
     });
 }
 
-/// Follows messages through the cluster, and records the steps that the promises go by. No broker
-/// or client acts on what it knows.
+/// Follows messages through the cluster, and records the trace steps from which promises are
+/// checked. It only observes: the behaviour of brokers and clients does not depend on it.
 class MessageTracker {
 public:
     explicit MessageTracker(Cluster& cluster);
@@ -43,7 +43,7 @@ public:
                                      .broker = static_cast<std::uint32_t>(broker),
                                      .detail = detail});
     }
-    /// The same for each record of a batch. They all have the same cause.
+    /// Records a step for each record of a batch. All these steps have the same cause.
     template <class Step>
     void record(sim::NodeId actor, TopicPartition partition, const RecordBatch& batch,
                 sim::NodeId broker, Name detail = Name::none) {
@@ -60,7 +60,7 @@ public:
     void leader_advanced(sim::NodeId broker, TopicPartition partition, const Replica& replica);
     void removed(sim::NodeId broker, TopicPartition partition, const RemovedBatch& removed);
 
-    /// Whether a producer has sent anything to it.
+    /// Whether a producer has sent anything to this partition.
     bool is_used(TopicPartition partition) const { return used_.contains(partition); }
     void note_used(TopicPartition partition) { used_.insert(partition); }
 
@@ -71,9 +71,11 @@ public:
     };
     void subscribe(const std::string& group, const std::vector<TopicId>& topics,
                    GroupProtocol protocol);
-    /// The group's consumer has closed, so a trial need not wait for it. The settling group stays.
+    /// Notes that a consumer of the group has closed. If the group is empty, the trial stops
+    /// waiting for it, unless its commits settle messages.
     void unsubscribe(const std::string& group);
-    /// Whether this group's deliveries and commits count for this topic.
+    /// Whether this group is the topic's settling group: the one whose deliveries and commits count
+    /// when promises are checked.
     bool settles(const std::string& group, TopicId topic) const {
         return group == settling_group(topic) &&
                cluster_.options().topics[topic].holds == Holds::messages;
@@ -87,19 +89,21 @@ public:
 
     void committed(sim::NodeId client, sim::NodeId broker, const std::string& group,
                    const std::vector<PartitionOffset>& offsets);
-    /// A consumer without a valid offset starts here.
+    /// Notes that `auto.offset.reset=latest` has moved a consumer to this position, which may skip
+    /// messages.
     void position_reset(sim::NodeId client, const std::string& group, PartitionOffset position);
-    /// The last message below this offset, by which a commit is addressed.
+    /// The last message below this offset. A commit request is labelled with that message, so that
+    /// a fault can target the commit.
     sim::Subject message_before(PartitionOffset position);
 
-    /// Producers have so many more records that they have not finished sending.
+    /// Adjusts the count of records that producers have not finished sending. May be negative.
     void add_unsent(std::int64_t records) { unsent_ += records; }
     std::uint64_t lag(const std::string& group, TopicPartition partition) const;
     std::uint64_t lag(const std::string& group, TopicId topic) const;
     /// Describes the first offset at which two replicas hold different records below their high
     /// watermarks. Nothing if there is none.
     std::optional<std::string> divergence() const;
-    /// Records that are being sent or replicated, or that a group has not committed.
+    /// Counts the records that are being sent or replicated, or that a group has not committed.
     std::uint64_t unfinished() const;
 
 private:
@@ -107,12 +111,12 @@ private:
         Name name = Name::none;
         Name topic = Name::none;
         Epoch leader_epoch = 0;
-        /// What `read_committed` consumers could read so far, and where that ends.
+        /// The batches that `read_committed` consumers can read so far, and their end offset.
         std::deque<RecordBatch> readable = {};
         Offset readable_end = 0;
         Offset committed = 0;  ///< The highest commit of the settling group.
-        Offset settled = 0;    ///< Messages below it have a step that settles or drops them.
-        std::map<std::string, Offset> reset_to = {};  ///< By group.
+        Offset settled = 0;  ///< Every message below this offset is recorded as settled or dropped.
+        std::map<std::string, Offset> reset_to = {};  ///< Each group's last offset reset.
     };
 
     Partition& at(TopicPartition partition);

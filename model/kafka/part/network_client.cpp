@@ -60,7 +60,7 @@ void NetworkClient::shut_down() {
 }
 
 void NetworkClient::fetch_metadata(sim::Process& self) {
-    // Clients start at different brokers, and move on after each request.
+    // Each client starts at a different broker, and asks the next one for each request.
     auto next = static_cast<std::size_t>(node_);
     std::uint32_t unchanged = 0;
     while (!is_closed_) {
@@ -69,7 +69,8 @@ void NetworkClient::fetch_metadata(sim::Process& self) {
             metadata_wanted_.wait(self, self.now() + metadata_max_age_);
             if (is_closed_) return;
         }
-        // It leaves out the brokers that it knows to be fenced, unless all are.
+        // Skip brokers that are known to be fenced, unless all are or several requests in a row
+        // have brought nothing new.
         BrokerId broker = no_broker;
         for (std::size_t tries = 0; tries <= connections_.size(); ++tries) {
             broker = static_cast<BrokerId>(next++ % connections_.size()) + 1;

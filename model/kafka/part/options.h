@@ -13,15 +13,15 @@ namespace redeliver::model::kafka {
 
 /// What the records of a topic mean to the delivery promises.
 enum class Holds : std::uint8_t {
-    messages,      ///< They must be processed. Retry topics hold messages too.
-    dead_letters,  ///< A message that gets here is dead-lettered.
-    results        ///< They are neither.
+    messages,      ///< The records must be processed. This includes retry topics.
+    dead_letters,  ///< A message that arrives in this topic counts as dead-lettered.
+    results        ///< Output records, which need no processing.
 };
 
 /// How a group moves partitions between its members.
 enum class GroupProtocol : std::uint8_t {
     eager,        ///< Classic, with the range assignor: every member gives up all partitions.
-    cooperative,  ///< Classic, with the cooperative sticky assignor: only those that move.
+    cooperative,  ///< Classic, cooperative sticky assignor: revokes only partitions that move.
     consumer      ///< KIP-848: the coordinator assigns, and members do not wait for each other.
 };
 
@@ -31,25 +31,27 @@ struct TopicOptions {
     std::int32_t replication_factor = 3;
     TopicConfig config = {.min_insync_replicas = 2};
     Holds holds = Holds::messages;
-    /// The group whose commits settle its messages, if that is not ClusterOptions::group.
+    /// The group whose commits settle this topic's messages. Empty means ClusterOptions::group.
     std::string group = {};
 };
 
 struct ClusterOptions {
     std::int32_t brokers = 3;
     std::vector<TopicOptions> topics = {};
-    /// The group whose commits settle messages. If it is empty, the first group that subscribes.
+    /// The group whose commits settle messages (mark them as done). Empty means the first group
+    /// that subscribes.
     std::string group = {};
     ClusterConfig broker = {};
-    /// Kafka waits 3 s for more members of a new group. Simulated members all start together.
+    /// The initial rebalance delay is shorter than Kafka's 3 s, because simulated members all start
+    /// together.
     GroupConfig groups = {.initial_rebalance_delay = std::chrono::milliseconds{100}};
     /// How long a disk takes for each flush that `flush.messages` forces.
     Duration flush_time = std::chrono::milliseconds{5};
 };
 
-/// Why Kafka would refuse these options, or nothing.
+/// Why Kafka would reject a configuration.
 struct Refusal {
-    std::string setting;  ///< Kafka's name for it.
+    std::string setting;  ///< Kafka's name for the invalid setting.
     std::string why;
 };
 std::optional<Refusal> refusal_of(const ClusterOptions& options);

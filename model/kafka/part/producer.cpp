@@ -228,12 +228,12 @@ Error Producer::commit_transaction() {
 Error Producer::abort_transaction() {
     ProducerThreads& threads = *threads_;
     const bool may_have_gap = threads.unfinished_ > 0 || threads.transaction_error_ != Error::none;
-    // It fails the batches that were not sent yet.
+    // Setting an error makes the sender fail the batches that were not sent yet.
     if (threads.transaction_error_ == Error::none)
         threads.transaction_error_ = Error::invalid_txn_state;
     flush();
     Error error = threads.end_transaction(TransactionResult::abort);
-    // A new epoch starts the sequence numbers again.
+    // Failed batches may have left a gap in the sequence numbers. A new epoch restarts them.
     if (error == Error::none && may_have_gap) error = threads.init_producer_id(threads.producer_);
     return threads.transaction_error_ = error;
 }

@@ -18,18 +18,18 @@ namespace redeliver::model::kafka {
 /// The defaults are those of the Java client.
 struct ProducerConfig {
     Acks acks = Acks::all;
-    /// Without a value it is on, unless `acks` or `retries` rule it out.
+    /// If unset, idempotence is on unless `acks` or `retries` rule it out.
     std::optional<bool> enable_idempotence = {};
     std::int32_t max_in_flight = 5;  ///< `max.in.flight.requests.per.connection`
     std::int32_t retries = std::numeric_limits<std::int32_t>::max();
     Duration linger = std::chrono::milliseconds{5};
-    std::int32_t batch_records = 500;  ///< It stands for `batch.size`.
+    std::int32_t batch_records = 500;  ///< Stands in for `batch.size`.
     Duration request_timeout = std::chrono::seconds{30};
     Duration delivery_timeout = std::chrono::seconds{120};
     Duration metadata_max_age = std::chrono::minutes{5};
     Partitioner partitioner = Partitioner::murmur2;
-    /// Without idempotence, the Java client puts each failed batch at the head of its queue. Two
-    /// that fail together then change places.
+    /// Without idempotence, the Java client puts each failed batch at the head of its queue. So two
+    /// batches that fail together are retried in reverse order.
     bool retries_go_first = true;
     std::string transactional_id = {};
     Duration transaction_timeout = std::chrono::seconds{60};
@@ -42,7 +42,7 @@ struct ProducerConfig {
 
 std::optional<Refusal> refusal_of(const ProducerConfig& config);
 
-/// What became of a record. If there is an error, the record may be in the log all the same.
+/// The outcome of sending a record. Even after an error, the record may be in the log.
 struct SendResult {
     Error error = Error::none;
     TopicPartition partition = {};
@@ -54,10 +54,12 @@ struct SendResult {
 class ProducerThreads;
 struct ProducerBatch;
 
-/// A Kafka producer of the actor that made it. Several processes of that actor may share it.
+/// A simulated Kafka producer. It belongs to the actor that created it, and several processes of
+/// that actor may share it.
 class Producer {
 public:
-    /// It runs on one of the producer's threads, and must not block.
+    /// Receives the outcome of a send. It runs on one of the producer's threads, and must not
+    /// block.
     using Callback = std::function<void(const SendResult&)>;
 
     class Future {
@@ -72,7 +74,7 @@ public:
         std::size_t index_ = 0;
     };
 
-    /// Throws std::logic_error if the configuration has a refusal.
+    /// Throws std::logic_error if the configuration is invalid (see `refusal_of`).
     Producer(Cluster& cluster, const ProducerConfig& config);
     /// Records that were not sent yet are lost. Call `flush` first.
     ~Producer();

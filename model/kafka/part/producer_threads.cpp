@@ -21,7 +21,7 @@ void ProducerThreads::wake_threads() {
 
 void ProducerThreads::run_sender(sim::Process& self) {
     while (!is_closed_) {
-        // Like a real client, it asks for a producer id only once it has something to send.
+        // Like a real client, ask for a producer id only once there is something to send.
         if (config_.is_idempotent() && !is_transactional() && producer_.id == no_producer &&
             unfinished_ > 0)
             init_producer_id({});
@@ -49,7 +49,7 @@ Instant ProducerThreads::send_ready(sim::Process& self) {
     const Instant now = self.now();
     Instant next = Instant::max();
     BrokerId ready = no_broker;
-    // Once one batch is due, the others for the same broker go along.
+    // Once one batch is due, the other batches for that broker are sent in the same request.
     std::vector<std::pair<BrokerId, Batch>> sendable;
     for (auto& [partition, queue] : queues_) {
         for (const Batch& batch : queue.batches) {
@@ -143,7 +143,8 @@ void ProducerThreads::run_receiver(sim::Process& self, BrokerId broker) {
         link.in_flight.pop_front();
         if (is_closed_) return;
         const auto* const results = std::get_if<std::vector<AppendResult>>(&reply.body);
-        // With `acks=0` a broker closes the connection on an error, which has the same effect.
+        // Refresh the metadata even with `acks=0`. A real broker then closes the connection on an
+        // error, which also makes the client refresh.
         if (results == nullptr ||
             std::ranges::count(*results, Error::not_leader_or_follower, &AppendResult::error) > 0)
             refresh_metadata();
@@ -199,7 +200,7 @@ void ProducerThreads::finish(const Batch& batch, Error error, Offset offset) {
             queue.has_gap |= batch->sequence != -1;
         else if (transaction_error_ == Error::none)
             transaction_error_ = error;
-    } else if (!is_transactional()) {  // In a transaction, only the commit promises anything.
+    } else if (!is_transactional()) {  // A transactional send counts only once it is committed.
         record<SendSucceeded>(*batch, config_.acks == Acks::all      ? "acks=all"
                                       : config_.acks == Acks::leader ? "acks=1"
                                                                      : "acks=0");

@@ -24,7 +24,7 @@ struct ProducerBatch {
     Error last_error = Error::none;
     ProducerEpoch producer = {};
     std::int32_t sequence = -1;
-    std::optional<SendResult> result = {};  ///< Of its first record.
+    std::optional<SendResult> result = {};  ///< The result for the batch's first record.
 };
 
 /// The state of a producer, and the threads that send its batches.
@@ -38,10 +38,10 @@ private:
     using Batch = std::shared_ptr<ProducerBatch>;
 
     struct Queue {
-        std::deque<Batch> batches = {};  ///< All that are not finished, also those in flight.
+        std::deque<Batch> batches = {};  ///< Unfinished batches, including those in flight.
         std::int16_t epoch_bumps = 0;
         std::int32_t next_sequence = 0;
-        /// The broker expects another sequence number than ours. See KIP-360.
+        /// The broker expects a different sequence number, so the epoch must be bumped (KIP-360).
         bool has_gap = false;
     };
     struct InFlight {
@@ -57,7 +57,7 @@ private:
 
     void wake_threads() override;
     void run_sender(sim::Process& self);
-    /// Sends at most one request. Returns when it should be called again.
+    /// Sends at most one request. Returns the time at which to call this again.
     Instant send_ready(sim::Process& self);
     /// The batch of this queue that may be sent next, if any.
     Batch next_batch(Queue& queue);
@@ -68,7 +68,7 @@ private:
     template <class Step>
     void record(const ProducerBatch& batch, std::string_view detail);
 
-    // On the caller's thread.
+    // These methods run on the caller's thread.
     TopicPartition partition_for(TopicId topic, const Record& record);
     Error add_to_transaction(TopicPartition partition, sim::Subject about);
     Error end_transaction(TransactionResult result);
@@ -80,7 +80,7 @@ private:
     ProducerEpoch producer_;
     std::map<TopicPartition, Queue> queues_;
     std::map<BrokerId, Link> links_;
-    std::int64_t unfinished_ = 0;  // Records.
+    std::int64_t unfinished_ = 0;  // Records that have neither succeeded nor finally failed.
     std::uint32_t flushes_ = 0;
     std::int32_t sticky_partition_ = 0;
     Signal has_work_;

@@ -15,7 +15,7 @@
 /// What simulated clients, brokers and the controller send each other.
 namespace redeliver::model::kafka {
 
-/// The cluster at one moment, as the controller hands it out.
+/// A snapshot of the cluster's metadata, as the controller publishes it.
 struct ClusterView {
     Metadata metadata;
     /// The broker that coordinates all groups and transactions.
@@ -26,9 +26,10 @@ using View = std::shared_ptr<const ClusterView>;
 /// `auto.offset.reset`
 enum class OffsetReset : std::uint8_t { latest, earliest };
 
-/// An empty fetch waits for `fetch.max.wait.ms`, and is then sent again. To make idle time cheap,
-/// one simulated fetch stands for up to ten of those. Its sender sets this flag once the next real
-/// fetch would be a different one.
+/// Marks a waiting fetch as outdated. A real fetch that finds nothing returns after
+/// `fetch.max.wait.ms`, and is sent again. To make idle time cheap, one simulated fetch replaces up
+/// to ten of those. The sender sets this flag once its next real fetch would differ, and the broker
+/// then answers at the next multiple of that wait.
 using OutdatedFlag = std::shared_ptr<bool>;
 
 struct MetadataRequest {};
@@ -58,7 +59,7 @@ struct ReplicaFetchRequest {
     struct Entry {
         TopicPartition partition;
         FollowerFetch fetch;
-        Offset high_watermark = 0;  ///< The follower's.
+        Offset high_watermark = 0;  ///< The follower's high watermark.
     };
     std::vector<Entry> entries = {};
     OutdatedFlag is_outdated = {};
@@ -70,7 +71,7 @@ struct ListOffsetsRequest {
         OffsetReset which{};
     };
     std::vector<Entry> entries =
-        {};  ///< The answer leaves out those that the broker does not lead.
+        {};  ///< The answer omits partitions that the broker does not lead.
     Isolation isolation{};
 };
 
@@ -114,7 +115,7 @@ struct EndTxnRequest {
     Transactor who;
     TransactionResult result{};
 };
-/// Its batches are markers.
+/// Writes commit or abort markers. Each batch of the inner request is one marker.
 struct WriteTxnMarkersRequest {
     ProduceRequest markers;
 };
@@ -123,7 +124,8 @@ struct BrokerRegistrationRequest {
     BrokerId broker = no_broker;
     std::uint64_t incarnation = 0;
 };
-/// It also fetches the metadata log: the controller answers as soon as there is a newer view.
+/// A broker's heartbeat, which also fetches metadata: the controller answers as soon as it has a
+/// newer view than `known`.
 struct BrokerHeartbeatRequest {
     BrokerId broker = no_broker;
     std::int64_t broker_epoch = -1;
@@ -151,7 +153,7 @@ using Request =
                  EndTxnRequest, WriteTxnMarkersRequest, BrokerRegistrationRequest,
                  BrokerHeartbeatRequest, AlterPartitionRequest, CreatePartitionsRequest>;
 
-/// As stories name them, in the order of the alternatives of Request.
+/// The name by which a story refers to each request type, in the order of the Request variant.
 inline constexpr std::array<std::string_view, std::variant_size_v<Request>> operation_names = {
     "Metadata",
     "Produce",

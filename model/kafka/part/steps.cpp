@@ -1,4 +1,4 @@
-// How the steps of Kafka read.
+// The text that timelines and reports show for each kind of Kafka step.
 
 #include "model/kafka/part/steps.h"
 
@@ -12,7 +12,8 @@ namespace redeliver::model::kafka {
 
 namespace {
 
-/// All record steps have this layout, and all cluster steps the other.
+/// Copies a step's payload into `Layout`. All record steps share one layout, and so do all cluster
+/// steps, so any step type of the same family can serve as `Layout`.
 template <class Layout>
 Layout payload_of(const sim::Step& step) {
     Layout payload{};

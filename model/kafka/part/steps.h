@@ -6,7 +6,7 @@
 #include "model/actor_steps.h"
 #include "model/step_info.h"
 
-/// The steps of Kafka.
+/// The kinds of trace step that the Kafka model records.
 namespace redeliver::model::kafka {
 
 inline constexpr StepKind first_kafka_kind = first_part_kind + 24;
@@ -16,28 +16,29 @@ template <StepKind number>
 struct RecordStep {
     using Timeless = void;
     static constexpr StepKind kind = first_kafka_kind + number;
-    Name partition;  ///< `orders-0`
+    Name partition;  ///< Such as `orders-0`.
     Name topic;
     std::int64_t offset;
-    std::uint32_t broker;  ///< A node.
+    std::uint32_t broker;  ///< The broker's sim::NodeId.
     Name detail;           ///< A group or an error, depending on the kind.
 };
 
-// Several of these differ only in their Meaning, which depends on the topic and the group.
+// Several of these steps describe the same event. They differ only in their `Meaning` for the
+// promises, which depends on the topic and the group.
 using Appended = RecordStep<0>;
 using DuplicateIgnored = RecordStep<1>;
-using Published = RecordStep<2>;     ///< The high watermark has passed a message,
-using DeadLettered = RecordStep<3>;  ///< a dead letter,
-using Replicated = RecordStep<4>;    ///< or a result.
+using Published = RecordStep<2>;     ///< A record in a message topic became readable.
+using DeadLettered = RecordStep<3>;  ///< A record in a dead-letter topic became readable.
+using Replicated = RecordStep<4>;    ///< A record in a result topic became readable.
 using SendSucceeded = RecordStep<5>;
 using SendFailed = RecordStep<6>;
 using SendRetried = RecordStep<7>;
-using Delivered = RecordStep<8>;  ///< `poll` has returned a message to the settling group,
-using Polled = RecordStep<9>;     ///< or any other record.
+using Delivered = RecordStep<8>;  ///< `poll` returned a message to the group that settles it.
+using Polled = RecordStep<9>;     ///< `poll` returned any other record.
 using OffsetCommitted = RecordStep<10>;
 using CommitRefused = RecordStep<11>;
-using Truncated = RecordStep<12>;   ///< By one replica.
-using Unflushed = RecordStep<13>;   ///< One replica has lost it with its power.
+using Truncated = RecordStep<12>;   ///< One replica truncated the record from its log.
+using Unflushed = RecordStep<13>;   ///< One replica lost the record in a power failure.
 using RecordLost = RecordStep<14>;  ///< The new leader lacks a message that was not settled.
 using Expired = RecordStep<15>;
 using Skipped = RecordStep<16>;

@@ -1,4 +1,4 @@
-// What reports show of a cluster.
+// The tables that show a cluster's state in reports.
 
 #include <algorithm>
 #include <string>
@@ -14,7 +14,7 @@ namespace redeliver::model::kafka {
 
 namespace {
 
-/// Of each replica, the table shows the newest batches that hold about so many records.
+/// The log table shows this many of the newest records of each replica.
 constexpr Offset records_shown = 40;
 
 /// The partitions of the first topic, and those of other topics once they are used.
