@@ -41,7 +41,7 @@ std::vector<WireRecord> read_records(std::string_view bytes, std::int64_t count,
     for (std::int64_t index = 0; index < count; ++index) {
         ByteReader in(all.take(all.varint()));
         WireRecord& record = records.emplace_back();
-        in.take(1);  // Attributes, of which none is defined.
+        in.take(1);  // Skips the record's attributes, which are unused.
         if (__builtin_add_overflow(base_timestamp, in.varint(), &record.timestamp_ms))
             throw Malformed("a timestamp is out of range");
         if (in.varint() != index) throw Malformed("its offsets are not consecutive");
@@ -112,7 +112,7 @@ WireBatch read_batch(std::string_view bytes, std::size_t& work) {
     const std::int64_t count = in.integer(4);
     if (count < 1 || count != last_offset_delta + 1) throw Malformed("its record count is wrong");
     batch.compression = static_cast<Compression>(attributes & compression_bits);
-    // A failure does not say how far the reading got, so it costs the most that it could have.
+    // Charge the maximum first: if decompressing or parsing throws, the real cost is unknown.
     const std::size_t before = std::exchange(work, work + max_decompressed_bytes);
     const std::string records = decompress(batch.compression, in.rest(), max_decompressed_bytes);
     batch.records = read_records(records, count, base_timestamp);

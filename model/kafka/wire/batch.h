@@ -15,10 +15,11 @@
 namespace redeliver::model::kafka::wire {
 
 inline constexpr std::size_t max_decompressed_bytes = std::size_t{64} << 20U;
-/// Records and their headers together.
+/// The limit on a batch's records and headers, counted together.
 inline constexpr std::int64_t max_entries_in_batch = 1'000'000;
 
-/// Unlike the simulation's `Record`, it tells null from empty, and has any timestamp.
+/// A record as it is on the wire. Unlike the simulation's `Record`, it distinguishes null from
+/// empty, and allows any timestamp.
 struct WireRecord {
     struct Header {
         std::string key;
@@ -37,12 +38,12 @@ struct WireBatch {
     std::int32_t base_sequence = -1;
     bool is_transactional = false;
     bool is_control = false;
-    /// Only of a batch that was read.
+    /// Set by `read_batch`. `write_batch` ignores it and never compresses.
     Compression compression = Compression::none;
-    std::vector<WireRecord> records = {};  ///< At least one.
+    std::vector<WireRecord> records = {};  ///< Never empty.
 };
 
-/// A batch whose bytes have changed on their way.
+/// Thrown when a batch's CRC does not match its contents.
 class WrongChecksum : public Malformed {
 public:
     using Malformed::Malformed;
@@ -50,13 +51,15 @@ public:
 
 /// The bytes must be exactly one batch, with consecutive offsets. Throws Malformed.
 WireBatch read_batch(std::string_view bytes);
-/// Also adds what the reading has cost to `work`, in bytes of memory, even if it throws.
+/// Parses a batch, and adds the cost of doing so to `work`, in bytes of memory. The cost is added
+/// even if decompressing or parsing the records throws.
 WireBatch read_batch(std::string_view bytes, std::size_t& work);
-/// Without compression, and at offset 0.
+/// Serializes the batch without compression, and with base offset 0.
 std::string write_batch(const WireBatch& batch);
 /// The control batch that ends a transaction.
 WireBatch marker_batch(ProducerEpoch producer, TransactionResult result, std::int64_t timestamp_ms);
-/// Sets the two fields that belong to the leader. The checksum does not cover them.
+/// Overwrites the base offset and leader epoch of a serialized batch, as a leader does when it
+/// appends. The checksum does not cover these fields.
 void place_batch(std::string& bytes, Offset base_offset, Epoch leader_epoch);
 
 std::uint32_t crc32c(std::string_view bytes);

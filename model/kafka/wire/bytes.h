@@ -8,13 +8,14 @@
 
 namespace redeliver::model::kafka::wire {
 
-/// Bytes that break the format or pass a limit. The text says how: "it ends too early".
+/// Thrown for input that breaks the format or exceeds a limit. The message says why, such as "it
+/// ends too early".
 class Malformed : public std::runtime_error {
 public:
     using std::runtime_error::runtime_error;
 };
 
-/// Reads the protocol's primitive types. Every call throws Malformed rather than pass the end.
+/// Reads the protocol's primitive types. A read past the end of the input throws Malformed.
 class ByteReader {
 public:
     explicit ByteReader(std::string_view bytes) : rest_(bytes) {}
@@ -24,7 +25,7 @@ public:
     /// A signed big-endian integer of 1 to 8 bytes.
     std::int64_t integer(int size);
     std::uint64_t unsigned_varint();
-    /// In zigzag encoding.
+    /// A signed varint in zigzag encoding.
     std::int64_t varint();
 
 private:

@@ -1,4 +1,5 @@
-// What a client asks first: versions, authentication, and where things are.
+// Handlers for the requests that a client sends first: API versions, authentication, metadata and
+// coordinator lookup.
 
 #include <set>
 
@@ -7,7 +8,7 @@
 namespace redeliver::model::kafka::wire {
 namespace {
 
-/// Tools expect 16 bytes in base64.
+/// Has 22 characters, because Kafka tools expect a cluster id to be 16 bytes in base64.
 constexpr std::string_view cluster_id = "redeliver-kafka-modelA";
 
 void add_topic_metadata(Value& response, const Node& node, const HostedTopic& topic) {
@@ -57,7 +58,8 @@ Value api_versions(const Call& call) {
     if (!call.request.api->versions.contains(call.request.version))
         response.set("ErrorCode", Error::unsupported_version);
     for (const Api& api : served_apis()) {
-        // Older librdkafka compresses only if Produce 0 is offered. Kafka 4 offers it for that too.
+        // Older librdkafka compresses only if Produce version 0 is offered. Kafka 4 offers that
+        // version for the same reason.
         const std::int64_t first = api.name == "Produce" ? 0 : api.versions.first;
         response.add("ApiKeys")
             .set("ApiKey", api.key)
@@ -146,7 +148,7 @@ Value metadata(const Call& call) {
     if (topics.is_null() || (call.request.version == 0 && topics.items().empty()))
         for (const HostedTopic& topic : call.node.topics())
             if (!topic.partitions.empty()) add_topic_metadata(response, call.node, topic);
-    // A topic that is requested many times must not multiply the response.
+    // Answer each topic once, so that repeating a topic in the request cannot inflate the response.
     std::set<std::string> seen;
     for (const Value& wanted : topics.items()) {
         const std::string& name = wanted["Name"].text();

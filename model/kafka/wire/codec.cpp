@@ -10,7 +10,7 @@ namespace {
 constexpr std::int64_t null_length = -1;
 constexpr int uuid_size = 16;
 
-/// Zero for a type that is no number.
+/// The size in bytes of a numeric type, or 0 for any other type.
 int size_of_number(Field::Type type) {
     switch (type) {
     case Field::Type::boolean:
@@ -22,7 +22,7 @@ int size_of_number(Field::Type type) {
     }
 }
 
-/// The rows that belong to the first one.
+/// The schema rows that are nested under the first row of `fields`.
 Fields members_of_first(Fields fields) {
     std::size_t end = 1;
     while (end < fields.size() && fields[end].depth > fields.front().depth) ++end;

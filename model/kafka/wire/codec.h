@@ -10,7 +10,8 @@
 
 namespace redeliver::model::kafka::wire {
 
-/// A value takes about a hundred bytes in memory, and may take one on the wire.
+/// Limits the memory for one message: a value takes about 100 bytes in memory, but may take only
+/// one byte on the wire.
 inline constexpr std::size_t max_values_in_message = 1'000'000;
 
 struct Layout {
@@ -21,9 +22,11 @@ struct Layout {
 Layout request_layout(const Api& api, std::int16_t version);
 Layout response_layout(const Api& api, std::int16_t version);
 
-/// Fields that the version lacks get their defaults. Tagged fields are skipped. Throws Malformed.
+/// Parses a message. Fields that this version lacks get their defaults, and tagged fields are
+/// skipped. Throws Malformed.
 Value read_message(ByteReader& in, const Layout& layout);
-/// Fields that the message lacks get their defaults, and those that the version lacks are left out.
+/// Serializes a message. Fields that are not set get their defaults, and fields that this version
+/// lacks are left out.
 void write_message(std::string& out, const Value& message, const Layout& layout);
 
 void skip_tagged_fields(ByteReader& in);

@@ -14,7 +14,7 @@
 namespace redeliver::model::kafka::wire {
 namespace {
 
-/// Not large, because it is on the stack.
+/// A decompression buffer. It is small because it lives on the stack.
 using Chunk = std::array<char, 16'384>;
 
 void check_room(const std::string& out, std::size_t more, std::size_t limit) {

@@ -7,7 +7,7 @@
 
 namespace redeliver::model::kafka::wire {
 
-/// With the numbers that a batch's attributes use.
+/// Compression codecs. The values are those of a batch's attributes field.
 enum class Compression : std::uint8_t { none, gzip, snappy, lz4, zstd };
 
 /// Snappy may be raw, or in the framing of Java's library. Throws Malformed if the data is damaged

@@ -15,7 +15,7 @@ struct Handler {
     Value (*respond)(const Call&);
 };
 
-/// The requests that never wait.
+/// Handlers for the requests that are answered immediately.
 constexpr Handler handlers[] = {
     {"Produce", produce},
     {"ListOffsets", list_offsets},
@@ -52,18 +52,19 @@ Instant as_instant(sim::WallTime time) { return Instant{time.time_since_epoch()}
 struct Endpoint::Connection {
     Peer peer;
     std::string input = {};
-    std::size_t parsed = 0;  ///< Bytes at the start of `input`.
-    /// After SaslHandshake 0, the messages of the login come in frames without a header.
+    std::size_t parsed = 0;  ///< Bytes at the start of `input` that are already parsed.
+    /// After SaslHandshake version 0, the login's messages come in frames without a request header.
     bool expects_bare_token = false;
     Login login = {};
 
-    // From when a request is parsed until its reply is taken.
+    // State of the current request, from when it is parsed until its reply is taken.
     std::optional<Request> request = {};
     bool is_executed = false;
     bool is_answered = false;
     Reply reply = {};
     Instant fetch_deadline = no_deadline;
-    /// `Node::log_changes` when the fetch last found too little.
+    /// The value of `Node::log_changes` when the waiting fetch was last tried. The fetch is not
+    /// tried again until the logs change or its deadline passes.
     std::optional<std::uint64_t> fetched_at = {};
     /// The id of a JoinGroup or SyncGroup at the coordinator.
     RequestId waiting_as = 0;
@@ -152,7 +153,7 @@ void Endpoint::close(ConnectionId connection) {
 }
 
 void Endpoint::feed(ConnectionId connection, std::string_view bytes) {
-    // There is room for the largest request, and for as much again behind it.
+    // Allow one request of the maximum size, and as many bytes again queued behind it.
     if (buffered(connection) + bytes.size() > 2 * max_input_bytes)
         throw ProtocolViolation(
             "sends more than 128 MiB ahead of the responses: lower its "
@@ -216,7 +217,7 @@ void Endpoint::answer(ConnectionId connection, const Value& body) {
 void Endpoint::refuse(ConnectionId connection, Error error) {
     Connection& own = state_->connections.at(connection);
     answer(connection, error_response(*own.request, error));
-    // As in Kafka: there is no response that could carry the error.
+    // With `acks=0` no response could carry the error, so close the connection, as Kafka does.
     if (own.request->name() == "Produce" && own.request->body["Acks"].number() == 0)
         own.reply = {.closes = true};
 }

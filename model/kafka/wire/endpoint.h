@@ -16,8 +16,9 @@ namespace redeliver::model::kafka::wire {
 
 class Node;
 
-/// A Kafka broker of one node, between bytes and the model. As in Kafka, a connection has one
-/// request at a time: call `request`, then `execute`, then `reply` until it returns something.
+/// A single-node Kafka broker without I/O: it parses request bytes, calls the model, and returns
+/// response bytes. As in Kafka, a connection has one request at a time: call `request`, then
+/// `execute`, then `reply` until it returns something.
 ///
 /// After a ProtocolViolation, close that connection. The others are not affected.
 class Endpoint {
@@ -30,28 +31,29 @@ public:
     void open(ConnectionId connection, const Peer& peer);
     /// As in Kafka, a group member outlives its connection until its session ends.
     void close(ConnectionId connection);
-    /// Takes bytes as they arrive, cut anywhere. Throws ProtocolViolation.
+    /// Buffers bytes from the client, which may end in the middle of a request. Throws
+    /// ProtocolViolation.
     void feed(ConnectionId connection, std::string_view bytes);
     /// Bytes that were fed and not yet parsed.
     std::size_t buffered(ConnectionId connection) const;
 
-    /// The request to execute next. Null if none has fully arrived, or if the reply to the last one
-    /// has not been taken. It changes nothing in the broker. Throws ProtocolViolation.
+    /// The request to execute next. Null if none has fully arrived, or if the previous reply has
+    /// not been taken. Does not change the broker's state. Throws ProtocolViolation.
     const Request* request(ConnectionId connection);
     void execute(ConnectionId connection);
-    /// Responds with this body in place of `execute`.
+    /// Responds to the current request with this body, instead of executing it.
     void answer(ConnectionId connection, const Value& body);
-    /// The same with an error for the whole request.
+    /// Responds to the current request with this error, instead of executing it.
     void refuse(ConnectionId connection, Error error);
     /// The error that the request will get because it has reached the wrong node, if any.
     Error misdirection(ConnectionId connection) const;
-    /// Nothing while a Fetch, JoinGroup or SyncGroup waits. Ask again after `execute` on any
-    /// connection, and after `advance`.
+    /// Takes the reply, or returns nullopt while a Fetch, JoinGroup or SyncGroup still waits. Try
+    /// again after `execute` on any connection, and after `advance`.
     std::optional<Reply> reply(ConnectionId connection);
 
     /// The clock moves only by this call, and never back.
     void advance(sim::WallTime now);
-    /// When to call `advance` at the latest.
+    /// The time of the next timeout. Call `advance` no later than this.
     std::optional<sim::WallTime> next_deadline() const;
 
     Node& node();

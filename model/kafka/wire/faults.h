@@ -50,7 +50,7 @@ inline constexpr WorkerFault slow = {
     .before =
         [](FaultControls& controls) {
             const ConsumerGroups groups = *controls.server().backlog().groups;
-            // The other members need time to rebalance.
+            // Hold 10 s past the timeout, so that the other members have time to rebalance.
             controls.hold_request(std::max(groups.poll_interval, groups.session_timeout) +
                                   std::chrono::seconds{10});
         },
@@ -74,7 +74,7 @@ inline void inject_and_kill(FaultControls& controls) {
     controls.kill();
 }
 
-// With `auto.offset.reset=latest`, which most clients have by default, these two lose messages.
+// The next two faults lose messages if `auto.offset.reset=latest`, the default of most clients.
 
 inline constexpr WorkerFault no_committed_offset = {
     .name = "no committed offset",

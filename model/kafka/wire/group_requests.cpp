@@ -1,4 +1,4 @@
-// Membership in both group protocols, and the requests that describe groups.
+// Handlers for group membership in both protocols, and for the requests that describe groups.
 
 #include <algorithm>
 #include <cctype>
@@ -20,7 +20,8 @@ const GroupDescription* find_group(const std::vector<GroupDescription>& groups,
     return found == groups.end() ? nullptr : &*found;
 }
 
-/// A new member is also the occasion to forget those that have gone.
+/// Stores the client id and host of a member. When the member is new, also drops the details of
+/// members that have left the group.
 GroupDetails::Member& remember_member(const Call& call, const std::string& id) {
     const std::string& name = call.body["GroupId"].text();
     auto& members = call.node.group_details[name].members;
@@ -67,8 +68,9 @@ Value sync_response(const Call& call, const SyncAnswer& answer) {
         .set("ProtocolName", details.protocol);
 }
 
-/// A member sends its topics only when they change. The names are kept, because a topic that is
-/// deleted and created again has another id.
+/// The topics that a heartbeat's sender subscribes to. A member sends them only when they change,
+/// so this falls back on the stored names. Names are stored instead of ids, because a topic that is
+/// deleted and created again gets a new id.
 std::optional<std::vector<std::string>> subscription_of(const Call& call) {
     const Value& sent = call.body["SubscribedTopicNames"];
     if (!sent.is_null()) {
@@ -95,7 +97,7 @@ std::vector<TopicPartition> owned_in(const Node& node, const Value& topics) {
 
 enum class TopicNames : std::uint8_t { left_out, included };
 
-/// The partitions are sorted.
+/// Groups the partitions by topic for a response. `partitions` must be sorted.
 Value assignment_of(const Node& node, const std::vector<TopicPartition>& partitions,
                     TopicNames names) {
     Value assignment;
@@ -128,7 +130,7 @@ Value& add_described_member(Value& group, const std::string& id,
 
 void join_group(const Call& call, RequestId id) {
     const Value& body = call.body;
-    // The member's id starts with it, and must fit into a string of the protocol.
+    // The member id starts with the client id, and must fit into a protocol string.
     constexpr std::size_t longest_client_id = 255;
     JoinGroup join{.group = body["GroupId"].text(),
                    .member_id = body["MemberId"].text(),
@@ -308,7 +310,8 @@ Value consumer_group_describe(const Call& call) {
             described.set_nullable("RackId", known.rack).set("SubscribedTopicRegex", "");
             for (const std::string& topic : known.topics)
                 described.add("SubscribedTopicNames", Value(topic));
-            // The model does not show the target. Once the group is stable, the two are the same.
+            // The model does not expose the target assignment, so report the current one. They are
+            // equal once the group is stable.
             described.set("TargetAssignment",
                           assignment_of(call.node, member.partitions, TopicNames::included));
             std::vector<TopicPartition> held;

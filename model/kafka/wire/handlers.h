@@ -9,8 +9,8 @@
 #include "model/kafka/wire/reply.h"
 #include "model/kafka/wire/request.h"
 
-/// One function for each request. It turns the request into calls of the model, and returns the
-/// body of the response.
+/// The request handlers, one for each Kafka API. A handler turns the request into calls of the
+/// model, and returns the body of the response.
 namespace redeliver::model::kafka::wire {
 
 struct Call {
@@ -18,9 +18,10 @@ struct Call {
     const Peer& peer;
     const Request& request;
     const Value& body;
-    /// A handler that refuses the request says why in it. The endpoint adds the bytes.
+    /// A handler that refuses the request explains why in `reply.problem`. The endpoint fills in
+    /// `reply.bytes`.
     Reply& reply;
-    /// Set from a SaslHandshake until the last message of its login.
+    /// The SASL login in progress. Set from SaslHandshake until the login's last message.
     Login& login;
 };
 
@@ -28,7 +29,7 @@ struct Call {
 Value api_versions(const Call& call);
 Value sasl_handshake(const Call& call);
 Value sasl_authenticate(const Call& call);
-/// Nothing if the login has failed.
+/// Passes a client's message to the SASL login. Returns the answer, or nullopt if the login failed.
 std::optional<std::string> continue_login(const Call& call, std::string_view message);
 Value find_coordinator(const Call& call);
 Value describe_cluster(const Call& call);
@@ -44,19 +45,20 @@ Value describe_configs(const Call& call);
 Value produce(const Call& call);
 struct Fetched {
     Value response;
-    /// It has an error or the bytes that were asked for, so it need not wait.
+    /// The response has an error or at least `MinBytes` of records, so the fetch need not wait.
     bool is_complete = false;
 };
-/// From version 13, a Fetch names a topic by its id. Empty if that is unknown.
+/// The name of a topic in a Fetch request. From version 13 the request carries only a topic id, and
+/// the name is empty if that id is unknown.
 std::string fetched_topic_name(const Node& node, const Value& topic);
-/// It changes nothing, so it can be repeated while the request waits.
+/// Builds a Fetch response. It changes no state, so it can be repeated while the request waits.
 Fetched fetch(Node& node, const Value& body);
 Value list_offsets(const Call& call);
 Value offset_for_leader_epoch(const Call& call);
 
-// group_requests.cpp. The answers to the first two come from the coordinator, maybe later.
+// group_requests.cpp. The coordinator answers `join_group` and `sync_group`, possibly later.
 void join_group(const Call& call, RequestId id);
-/// What is wrong with a SyncGroup before the coordinator looks at it.
+/// Validates a SyncGroup's group id and protocol before the coordinator sees the request.
 Error check_sync_group(const Call& call);
 void sync_group(const Call& call, RequestId id);
 Value delayed_response(const Call& call, const DelayedAnswer& answer);
@@ -79,9 +81,11 @@ Value add_offsets_to_txn(const Call& call);
 Value end_txn(const Call& call);
 
 // refusals.cpp
-/// Refuses the whole request. It must be for a partition's leader or for a coordinator.
+/// A response that fails the whole request with `error`. The request must be of a kind that goes to
+/// a partition's leader or to a coordinator.
 Value error_response(const Request& request, Error error);
-/// The error for a request that a node gets which is not the leader and coordinator.
+/// The error that this request gets from a node that is neither leader nor coordinator. Returns
+/// `Error::none` if any node can serve the request.
 Error error_at_other_node(const Request& request);
 
 inline Duration milliseconds_in(const Value& field) {

@@ -15,9 +15,11 @@
 
 namespace redeliver::model::kafka::wire {
 
-/// Only four kinds of request can be steps: a Fetch that gives an owner records of this trial, a
-/// commit that would move the offset past some, a Produce, and an EndTxn. All others are answered
-/// as soon as they arrive.
+/// The built-in Kafka broker that `redeliver test` runs real workers against.
+///
+/// Only four kinds of request can be steps, at which faults are injected: a Fetch that gives a
+/// partition's owner records of this trial, a commit that would move the offset past such records,
+/// a Produce, and an EndTxn. All other requests are answered as soon as they arrive.
 class KafkaProtocol final : public model::Server, public Inbox, public Outlet {
 public:
     explicit KafkaProtocol(Options options);
@@ -70,7 +72,7 @@ public:
     void time_out_client(std::uint16_t port) override {
         if (has_consumers_) end_sessions(port);
     }
-    // Between trials nothing is removed: see TrialRecords.
+    // `reset` drops all data. `next_trial` keeps the logs: see TrialRecords.
     void reset() override;
     std::vector<std::uint16_t> usual_ports() const override { return {9092}; }
 
@@ -78,20 +80,22 @@ private:
     struct Client {
         std::uint16_t port = 0;
         model::Request request = {};
-        /// The `version_` for which `request` was described.
+        /// The value of `version_` when `request` was filled in. If they differ, `request` is
+        /// stale.
         std::optional<std::uint64_t> described_for = {};
         bool must_fail = false;
         bool is_logging_in = false;
         Response result = {};
     };
-    /// What an open transaction has written and consumed. Its EndTxn is about the same messages.
+    /// What an open transaction has written and consumed. Its EndTxn step is attributed to these
+    /// messages.
     struct Transaction {
         std::vector<std::string> texts = {};
         std::vector<std::string> item_ids = {};
         std::string topic = {};
     };
 
-    // protocol_steps.cpp: what a request is, and what it would do now.
+    // protocol_steps.cpp: these classify a request as a step, without executing it.
     void describe(const wire::Request& request, Client& client, bool is_misdirected);
     void describe_fetch(const Value& body, Client& client);
     void describe_commit(const wire::Request& request, model::Request& step);
@@ -103,7 +107,7 @@ private:
     void lose_offsets(std::string_view fault, const Client& client);
     void learn_from(const wire::Request& request);
     void create_topic(const std::string& name);
-    /// The group under test and the topic for the messages.
+    /// The consumer group under test, and the topic to which test messages are published.
     std::optional<Memberships::Subscription> source() const;
     std::vector<Offset> committed_offsets();
 
@@ -116,19 +120,21 @@ private:
     Memberships memberships_;
     TrialRecords records_;
     std::map<std::string, Transaction> transactions_;
-    /// Within a trial, keys get the partitions in turn, so that every trial has the same steps.
+    /// Numbers each record key in order of first use in the trial. Keys get partitions round-robin
+    /// by this number, not by hash, so that every trial has the same steps.
     std::map<std::string, std::size_t> key_numbers_;
 
-    /// The time of the workers. Sessions follow only the steps by which it goes forward.
+    /// The workers' clock. The broker's clock follows its forward steps, and ignores `rewind`.
     sim::WallTime now_{};
-    /// Increases whenever a request may have become something else.
+    /// Increases whenever the broker's state may have changed, so that pending requests are
+    /// described again.
     std::uint64_t version_ = 0;
     std::vector<Place> places_;
     std::chrono::milliseconds session_timeout_{45'000};
     std::chrono::milliseconds poll_interval_{0};
-    /// Those that a worker has asked for, with or without a group.
+    /// Topics that a worker has fetched from, with or without a group.
     std::set<std::string> fetched_topics_;
-    /// Those that a library has created for its own state.
+    /// Topics that a client library has created for its own state, such as changelogs.
     std::set<std::string> internal_topics_;
     std::string library_;
     std::set<std::string> refusals_;

@@ -1,4 +1,4 @@
-// Produce, Fetch, and the requests that look up offsets in a log.
+// Handlers for Produce, Fetch, and the requests that look up offsets in a log.
 
 #include <algorithm>
 
@@ -11,8 +11,9 @@ namespace {
 /// `fetch.max.bytes` of the broker.
 constexpr std::int64_t max_fetch_bytes = std::int64_t{55} << 20U;
 
-/// A small request can name many batches that each decompress to 64 MiB. After this much work, in
-/// the units of `read_batch`, its other partitions time out, and the client retries them.
+/// Limits the work for one request, in the units of `read_batch`. A small request can name many
+/// batches that each decompress to 64 MiB. Past this limit the request's remaining partitions time
+/// out, and the client retries them.
 constexpr std::size_t max_work_of_request = std::size_t{128} << 20U;
 
 bool is_out_of_time(const Call& call, std::size_t work) {
@@ -84,7 +85,8 @@ AppendResult produce_to(const Call& call, const std::string& topic, const Value&
     return node.append(*node.partition(*which), batch, bytes);
 }
 
-/// Kafka's answer has the start of the log unless the request was refused before it got there.
+/// Whether a produced batch got as far as the log in Kafka. Only then does Kafka's response include
+/// the log start offset.
 bool has_reached_log(Error error, std::string_view bytes) {
     if (error == Error::none || error == Error::out_of_order_sequence_number) return true;
     // The coordinator checks a transactional batch before the log does.
@@ -110,7 +112,8 @@ Error fetch_from(const Partition& partition, const Value& wanted, Isolation isol
                  FetchBudget& budget, Value& result) {
     const std::int64_t room =
         std::min(wanted["PartitionMaxBytes"].number(), budget.limit - budget.used);
-    // The model limits a read by records. Few take less than this, and a short answer is allowed.
+    // The model limits a read by records, not bytes, so assume a small record size. Few records are
+    // smaller, and a fetch may return less than its limit.
     constexpr std::int64_t bytes_per_record = 16;
     const auto max_records =
         static_cast<std::int32_t>(std::max<std::int64_t>(room / bytes_per_record, 1));
@@ -119,7 +122,7 @@ Error fetch_from(const Partition& partition, const Value& wanted, Isolation isol
     std::string records;
     for (const RecordBatch& batch : read.batches) {
         const std::string& bytes = partition.batches.at(batch.base_offset).bytes;
-        // The first batch of a response may pass the limits, or a consumer could get stuck
+        // The first batch of a response may exceed the limits, or a consumer could get stuck
         // (KIP-74).
         if (budget.used > 0 && std::ssize(records) + std::ssize(bytes) > room) break;
         records += bytes;
@@ -138,7 +141,8 @@ Error fetch_from(const Partition& partition, const Value& wanted, Isolation isol
     return read.error;
 }
 
-/// Sets the first record below `end` that has this timestamp or a later one, if there is one.
+/// Finds the first record below `end` with this timestamp or a later one, and writes its offset to
+/// `result`. Leaves `result` unchanged if there is none.
 void find_by_timestamp(const Partition& partition, std::int64_t timestamp, Offset end,
                        Value& result, std::size_t& work) {
     for (const auto& [base_offset, stored] : partition.batches) {
@@ -197,7 +201,8 @@ Value produce(const Call& call) {
                                ->replica.log()
                                .start_offset());
             if (appended.error != Error::none && call.body["Acks"].number() == 0) {
-                // As in Kafka: there is no response that could carry the error.
+                // With `acks=0` no response could carry the error, so close the connection, as
+                // Kafka does.
                 call.reply.closes = true;
                 if (call.reply.problem.empty())
                     call.reply.problem = "produces to " + quote(name) +

@@ -7,7 +7,8 @@
 namespace redeliver::model::kafka::wire {
 namespace {
 
-/// Every version of a subscription starts with its topics. Other kinds of group have none.
+/// Decodes the topics of a classic member's subscription, which come first in every version of the
+/// format. Returns none if the bytes do not parse, as for a group that is not a consumer group.
 std::vector<std::string> topics_in(std::string_view subscription) try {
     ByteReader in(subscription);
     in.integer(2);
@@ -20,7 +21,8 @@ std::vector<std::string> topics_in(std::string_view subscription) try {
     return {};
 }
 
-/// kafkajs sends zero bytes for a member without partitions.
+/// Decodes a classic member's assignment. Bytes that do not parse mean no partitions: kafkajs sends
+/// an empty assignment for a member that has none.
 std::set<TopicPartition> partitions_in(Node& node, std::string_view assignment) try {
     ByteReader in(assignment);
     in.integer(2);
@@ -45,7 +47,8 @@ void Memberships::reset() {
 }
 
 bool Memberships::assigns_by_hand() const {
-    // A library may read a topic with its settings before it joins. An empty fetch takes 500 ms.
+    // A few fetches without a group do not prove manual assignment: a library may read a settings
+    // topic before it joins. An empty fetch takes 500 ms, so twelve take about 6 s.
     constexpr std::uint64_t enough_fetches = 12;
     return !has_seen_member_ && fetch_count_ >= enough_fetches;
 }

@@ -12,41 +12,45 @@
 
 namespace redeliver::model::kafka::wire {
 
-/// Which worker is which member, and which partitions it owns. Kafka leaves the subscriptions and
-/// assignments of classic groups to the clients, so they are decoded here.
+/// Tracks which worker is which group member, and which partitions it owns. The coordinator treats
+/// the subscriptions and assignments of classic groups as opaque, so they are decoded here.
 ///
-/// Workers that keep fetching and never join a group assign partitions themselves. Each then counts
-/// as a member of a group without a name, and owns what it fetches.
+/// Workers that keep fetching and never join a group assign partitions manually. Each then counts
+/// as a member of a group without a name, and owns the partitions that it fetches.
 class Memberships {
 public:
     using Subscription = std::pair<std::string, std::string>;  ///< A group and a topic.
 
-    /// Keeps only what is known about the workers' way of consuming.
+    /// Forgets members and subscriptions, but not whether workers join groups or assign manually.
     void reset();
     void count_fetch() { ++fetch_count_; }
     bool assigns_by_hand() const;
     /// A worker has asked for the offsets of this group, or commits them.
     void note_offsets_of(const std::string& group) { last_offsets_group_ = group; }
     bool has_no_offsets() const { return assigns_by_hand() && last_offsets_group_.empty(); }
-    /// The group under which the offsets of a subscription's group are stored.
+    /// The group under which offsets are stored. For manual assignment (an empty name), this is the
+    /// last group whose offsets a worker fetched or committed.
     std::string group_with_offsets(const std::string& group) const {
         return group.empty() ? last_offsets_group_ : group;
     }
 
-    /// Members that are new since the last call belong to the worker at `port`.
+    /// Reloads the members from the coordinator. New members belong to the worker at `port`.
     void update(Node& node, std::uint16_t port);
-    /// Returns whether the worker owns the partition. A fetch that is not new may date from before
-    /// the last rebalance.
+    /// Records a fetch, and returns whether the worker owns the partition. `is_new` is false for a
+    /// fetch that was already waiting. Such a fetch may predate the last rebalance, so it does not
+    /// count for `is_balanced`.
     bool note_fetch(Node& node, std::uint16_t port, TopicPartition partition, bool is_new);
     void end_sessions(Node& node, std::uint16_t port);
-    /// Each partition of this worker, or of all, with the member that may commit for it.
+    /// The partitions that the worker at `port` owns, each with the member that may commit for it.
+    /// Without a port, lists the partitions of all workers.
     std::vector<std::pair<GroupMember, TopicPartition>> committers(
         std::optional<std::uint16_t> port = {}) const;
-    /// Commits the end of every log, in the name of its owner.
+    /// Commits the end offset of every owned partition, on behalf of its owner.
     void commit_everything(Node& node) const;
 
-    /// A consumer may invent a group at each start. One that a restart or a second replica has left
-    /// behind since `keep_groups` would have unread records in every later trial.
+    /// Drops the subscriptions of empty groups that another group has replaced. Some consumers make
+    /// up a new group id at each start. A group that a restart or a second replica has left behind
+    /// since `keep_groups` would have unread records in every later trial.
     void forget_replaced_groups();
     void keep_groups() { first_subscriptions_ = subscriptions_; }
 
@@ -54,7 +58,7 @@ public:
     std::optional<ConsumerGroups::Unfetched> unfetched_partition(Node& node) const;
     bool has_members(const std::string& group) const;
     std::set<std::uint16_t> ports() const;
-    /// In the order in which they were first seen. They outlast their members.
+    /// All subscriptions, in the order first seen. A subscription stays after its members leave.
     const std::vector<Subscription>& subscriptions() const { return subscriptions_; }
     std::vector<std::string> readers_of(const std::string& topic) const;
 
@@ -66,7 +70,7 @@ private:
         bool is_stable = false;
         std::vector<std::string> topics = {};
         std::set<TopicPartition> owned = {};
-        /// Those that it has asked for in this generation.
+        /// The partitions that the member has fetched in this generation.
         std::set<TopicPartition> fetched = {};
     };
 
@@ -75,7 +79,7 @@ private:
     std::map<std::pair<std::string, std::string>, Member> members_;  ///< By group and id.
     std::vector<Subscription> subscriptions_;
     std::vector<Subscription> first_subscriptions_;
-    /// What each worker that assigns by hand has fetched, by its port.
+    /// The partitions that each manually assigning worker has fetched, by the worker's port.
     std::map<std::uint16_t, std::set<TopicPartition>> assigned_;
     bool has_seen_member_ = false;
     std::uint64_t fetch_count_ = 0;

@@ -7,10 +7,10 @@
 namespace redeliver::model::kafka::wire {
 namespace {
 
-/// The first twelve bytes of every topic's UUID. Its id follows.
+/// The first twelve bytes of every topic's UUID. The last four are the topic's id.
 constexpr std::string_view uuid_prefix = "redeliver-id";
 
-/// With an estimate of the entries that the log keeps for it.
+/// The memory that a stored batch uses, including an estimate for the log's bookkeeping.
 std::size_t memory_of(std::string_view batch) { return batch.size() + 256; }
 
 }  // namespace

@@ -19,10 +19,10 @@
 namespace redeliver::model::kafka::wire {
 
 inline constexpr BrokerId node_id = 1;
-/// Clients see this one only after `Node::move_leadership`.
+/// The id of a second broker, which clients see only after `Node::move_leadership`.
 inline constexpr BrokerId second_node_id = 2;
 
-// The errors that only the wire has a use for.
+// Kafka error codes that only the wire protocol needs, and that the model's `Error` does not list.
 inline constexpr Error corrupt_message{2};
 inline constexpr Error message_too_large{10};
 inline constexpr Error offset_metadata_too_large{12};
@@ -41,7 +41,8 @@ inline constexpr Error invalid_record{87};
 inline constexpr Error unknown_topic_id{100};
 inline constexpr Error mismatched_endpoint_type{114};
 
-/// The model's replica decides, and the batches are kept beside it as their producers sent them.
+/// One partition. The model's `Replica` validates batches and assigns offsets. `batches` keeps
+/// their bytes as the producers sent them.
 struct Partition {
     struct Stored {
         std::string bytes;
@@ -65,7 +66,7 @@ struct HostedTopic {
     std::string uuid() const;
 };
 
-/// What the protocol reports of a group, and the model has no use for.
+/// Details of a group that responses report, but that the model's coordinator does not expose.
 struct GroupDetails {
     struct Member {
         std::string client_id = {};
@@ -79,7 +80,8 @@ struct GroupDetails {
     std::string protocol_type = {};
     std::string protocol = {};  ///< The assignor.
     std::map<std::string, Member> members = {};
-    /// The texts that came with the committed offset, and with the one that may replace it.
+    /// The metadata strings of offset commits. Each partition keeps the string for its committed
+    /// offset, and for the offset that may replace it.
     std::map<TopicPartition, std::map<Offset, std::string>> offset_metadata = {};
 };
 
@@ -97,41 +99,43 @@ public:
     /// Moves the clock, ends what has timed out, and writes the markers that are due.
     void advance(Instant now);
     std::optional<Instant> next_deadline() const;
-    /// It grows whenever a fetch could get another answer.
+    /// A counter that grows whenever a fetch could get a different answer.
     std::uint64_t log_changes() const { return log_changes_; }
 
-    /// For a member of the consumer protocol that does not choose its own.
+    /// Generates an id for a consumer-protocol member that does not choose its own.
     std::string new_member_id() { return "member-" + std::to_string(++member_ids_); }
 
     std::int32_t default_partitions() const { return default_partitions_; }
 
-    /// The node id under which it leads every partition and coordinates every group.
+    /// The broker id that currently leads every partition and coordinates every group.
     BrokerId leader() const { return leader_epoch_ % 2 == 0 ? node_id : second_node_id; }
     Epoch leader_epoch() const { return leader_epoch_; }
-    /// To clients, it looks as if the other node had taken over with all the data.
+    /// Switches to the other broker id and raises the leader epoch. To clients, it looks as if
+    /// another broker had taken over with all the data.
     void move_leadership();
-    /// The error for a request that names this epoch.
+    /// Returns an error if a request's leader epoch is older or newer than the current one.
     Error check_leader_epoch(Epoch epoch) const;
-    /// By id. It includes topics without partitions, which do not exist for clients.
+    /// All topics, indexed by id. Includes topics without partitions, which clients cannot see.
     const std::deque<HostedTopic>& topics() const { return topics_; }
-    /// These return null if there is none.
+    /// These lookups return null (or nullopt) if the topic or partition does not exist.
     HostedTopic* topic(const std::string& name);
     const HostedTopic* topic_with_uuid(std::string_view uuid) const;
     Partition* partition(TopicPartition which);
     std::optional<TopicPartition> locate(const std::string& name, std::int32_t index);
 
-    /// The topic of this name, which has no partitions if it does not exist yet.
+    /// Returns the topic of this name. If there is none, adds one without partitions.
     HostedTopic& reserve(const std::string& name);
     bool has_room_for(std::int32_t more_partitions) const;
     void grow(HostedTopic& topic, std::int32_t partitions);
-    /// A later topic of the same name gets another id, and so no committed offsets.
+    /// Deletes the topic. A later topic of the same name gets a new id, and so has no committed
+    /// offsets.
     void remove(HostedTopic& topic);
 
     /// Retention deletes the records before this offset, which must be the start of a batch.
     void delete_before(Partition& partition, Offset offset);
     /// Whether the logs stay within `Settings::max_memory` with one more batch.
     bool can_store(std::string_view batch) const;
-    /// `bytes` is `batch` as it is on the wire. A transactional batch must be verified first.
+    /// Appends a batch. `bytes` is its serialized form. Verify a transactional batch first.
     AppendResult append(Partition& partition, const WireBatch& batch, std::string bytes,
                         std::optional<TransactionResult> marker = {});
 

@@ -1,4 +1,4 @@
-// The committed offsets of groups.
+// Handlers for the requests that commit and fetch a group's offsets.
 
 #include "model/kafka/wire/handlers.h"
 
@@ -13,7 +13,7 @@ GroupMember committer_in(const Value& body) {
             body["GenerationIdOrMemberEpoch"].int32(), body["GroupInstanceId"].nullable_text()};
 }
 
-/// An error that concerns only this partition of a commit.
+/// Validates one partition of a commit. An error does not affect the other partitions.
 Error check_commit_of(Node& node, const Value& topic, const Value& partition) {
     if (!node.locate(topic["Name"].text(), partition["PartitionIndex"].int32()))
         return Error::unknown_topic_or_partition;
@@ -51,7 +51,8 @@ std::string_view metadata_of(Node& node, const std::string& group, PartitionOffs
     return found == texts.end() ? std::string_view{} : found->second;
 }
 
-/// `error` is the coordinator's answer for the valid offsets.
+/// Builds the response to a commit, and stores the metadata of the accepted offsets. `error` is the
+/// coordinator's result for the offsets that were valid.
 Value finish_commit(const Call& call, Error error) {
     Value response;
     for (const Value& topic : call.body["Topics"].items()) {
@@ -78,7 +79,8 @@ void add_fetched_offset(Value& topic, Node& node, const std::string& group,
     result.set("Metadata", metadata_of(node, group, offset));
 }
 
-/// `wanted` and `result` are a whole message up to version 7, and one of its groups after that.
+/// Answers OffsetFetch for one group. Up to version 7, `wanted` and `result` are the whole request
+/// and response. In later versions, each is one entry of `Groups`.
 void fetch_offsets_of_group(const Call& call, const Value& wanted, Value& result) {
     using Stability = GroupCoordinator::Stability;
     Node& node = call.node;

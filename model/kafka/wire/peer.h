@@ -5,15 +5,15 @@
 
 namespace redeliver::model::kafka::wire {
 
-/// The two ends of a connection.
+/// The addresses of a client connection's two ends.
 struct Peer {
-    /// Where Metadata and FindCoordinator send this client.
+    /// The broker address that Metadata and FindCoordinator responses give to this client.
     std::string advertised_host = "127.0.0.1";
     std::uint16_t advertised_port = 0;
     /// The port of the second node, and whether the client has connected to that one.
     std::uint16_t second_port = 0;
     bool is_at_second_node = false;
-    /// As DescribeGroups shows it.
+    /// The client's address, as DescribeGroups shows it.
     std::string client_host = "127.0.0.1";
 };
 

@@ -22,7 +22,8 @@ bool is_for_retries_or_failures(std::string topic) {
     return false;
 }
 
-/// Kafka Streams, Faust and Quix Streams create such topics themselves.
+/// Whether the name looks like a topic that Kafka Streams, Faust or Quix Streams creates for its
+/// own state.
 bool is_named_like_internal(const std::string& topic) {
     return topic.find("changelog") != std::string::npos ||
            topic.find("repartition") != std::string::npos ||
@@ -50,7 +51,7 @@ void KafkaProtocol::reset() {
 }
 
 void KafkaProtocol::start_ids_at(std::uint64_t number) {
-    // Some workers keep offsets in 32 bits.
+    // Keep the first offset below 2^30, because some workers store offsets in 32 bits.
     if (has_consumers_) settings_.first_offset = static_cast<std::int32_t>(number % (1U << 30U));
 }
 
@@ -146,7 +147,8 @@ void KafkaProtocol::create_topic(const std::string& name) {
 
 void KafkaProtocol::learn_from(const wire::Request& request) {
     const Value& body = request.body;
-    // In production somebody else has created the topics, so most consumers do not ask for that.
+    // Create the topics that a client names. In production they already exist, so most consumers do
+    // not ask for auto-creation.
     if (request.name() == "Metadata" || request.name() == "ConsumerGroupHeartbeat")
         for (const std::string& topic : summarize(request).topics)
             if (!is_named_like_internal(topic)) create_topic(topic);
@@ -219,7 +221,7 @@ void KafkaProtocol::execute(ConnectionId connection) {
 std::optional<Response> KafkaProtocol::reply(ConnectionId connection) {
     std::optional<Reply> reply = endpoint_->reply(connection);
     if (!reply) return {};
-    // A client that cannot log in only tries again until its start-up times out.
+    // End the test on a failed login: the client would only retry until its start-up times out.
     if (clients_.at(connection).is_logging_in && !reply->problem.empty())
         throw ProtocolViolation(reply->problem);
     constexpr std::size_t most_refusals = 10;
@@ -250,7 +252,8 @@ void KafkaProtocol::inject(std::string_view fault, ConnectionId connection) {
     ++version_;
 }
 
-/// The log then starts with this trial's records, so no reset can bring back those of another.
+/// Injects the faults "no committed offset" and "offset out of range". Records from before this
+/// trial are deleted first, so that the consumer's offset reset cannot bring them back.
 void KafkaProtocol::lose_offsets(std::string_view fault, const Client& client) {
     const std::vector<TopicPartition> partitions = uncommitted_partitions(client);
     for (const auto& [member, which] : memberships_.committers(client.port)) {
@@ -267,8 +270,9 @@ void KafkaProtocol::lose_offsets(std::string_view fault, const Client& client) {
 
 std::vector<std::string> KafkaProtocol::inputs() const {
     std::set<std::string> topics = fetched_topics_;
-    // A changelog is fetched without a subscription, to restore a store. Faust subscribes to its
-    // assignor's topic only to elect a leader. Any other topic may have a handler.
+    // Internal topics are not inputs: a library fetches a changelog without a subscription, to
+    // restore a store. Faust subscribes to its assignor's topic only to elect a leader. Any other
+    // subscribed topic may have a handler.
     for (const std::string& topic : internal_topics_) topics.erase(topic);
     for (const auto& [group, topic] : memberships_.subscriptions())
         if (!topic.ends_with("-__assignor-__leader")) topics.insert(topic);
@@ -290,9 +294,10 @@ ServerBacklog KafkaProtocol::backlog() {
 
 TimeLimits KafkaProtocol::time_limits() {
     if (!has_consumers_) return {};
-    // Every member must get to send a heartbeat before its session ends.
+    // Limit clock jumps, so that every member can send a heartbeat before its session expires.
     const milliseconds longest = std::min(session_timeout_ / 3, milliseconds{10'000});
-    // A fetch of kafka-go times out after 10 s, even if its response has come.
+    // Jumps for Go clients are shorter: a kafka-go fetch times out after 10 s, even if its response
+    // has arrived.
     return {.longest_jump = longest,
             .longest_blind_jump = milliseconds{5000},
             .horizon = horizon_with_heartbeats};
@@ -322,7 +327,7 @@ void KafkaProtocol::set_time(sim::WallTime now) {
 
 void KafkaProtocol::end_sessions(std::uint16_t port) {
     memberships_.end_sessions(node(), port);
-    // The other members may have been waiting for this one.
+    // Deliver pending answers, because the other members may have been waiting for this one.
     set_time(now_);
 }
 
@@ -333,8 +338,8 @@ bool KafkaProtocol::restore_start_state() {
 }
 
 void KafkaProtocol::next_trial() {
-    // A group in production has offsets, whatever its auto.offset.reset. And a last commit that
-    // failed must not bring old messages into the next trial.
+    // Commit everything, for two reasons. A group in production has committed offsets, whatever its
+    // auto.offset.reset. And a failed last commit must not bring old messages into the next trial.
     memberships_.commit_everything(node());
     records_.next_trial(node());
     key_numbers_.clear();

@@ -17,15 +17,15 @@ struct TopicOption {
 };
 
 struct Options {
-    /// These exist from the start, and messages go to the first. Without any, they go to the first
-    /// topic that a worker subscribes to.
+    /// Topics that exist from the start. Test messages go to the first one. If the list is empty,
+    /// they go to the first topic that a worker subscribes to.
     std::vector<TopicOption> topics = {};
-    /// Workers get their messages here, so a trial must wait for their consumer groups.
+    /// Whether workers consume their messages from Kafka, so a trial must wait for their groups.
     bool has_consumers = true;
     StartLogin start_login = {};
 };
 
-/// Kafka as the trial loop sees it.
+/// Creates the built-in Kafka broker behind the `Server` interface that trials use.
 std::unique_ptr<model::Server> kafka_protocol(Options options);
 
 }  // namespace redeliver::model::kafka::wire

@@ -1,4 +1,5 @@
-// What a Kafka request is to the trial loop, and what it would do now.
+// Describes a Kafka request to the trial loop before it is executed: whether it is a step, which
+// messages it touches, and which faults can be injected at it.
 
 #include <algorithm>
 
@@ -14,7 +15,8 @@ namespace {
 using Role = model::Request::Role;
 using Meaning = model::Request::Meaning;
 
-/// The topic is part of a step's name, because a message may pass through several.
+/// Adds these records to the step. The step's name includes the topic, because a message may pass
+/// through several topics.
 void add_items(model::Request& step, const std::string& topic, const std::vector<Item*>& items) {
     if (items.empty()) return;
     if (step.item_ids.empty()) {
@@ -41,7 +43,8 @@ void KafkaProtocol::describe(const wire::Request& request, Client& client, bool 
                 step.name += " " + produced.topic;
                 step.target = produced.topic;
             }
-            // A race between the client's threads decides which topics share a request.
+            // Let the step match a fault planned for any of its topics, because a race between the
+            // client's threads decides which topics share a request.
             step.former_names.push_back("Produce " + produced.topic);
             for (const WireRecord& record : produced.records) step.texts.push_back(text_of(record));
         }
@@ -102,7 +105,7 @@ void KafkaProtocol::describe_fetch(const Value& body, Client& client) {
         }
     if (!step.item_ids.empty()) step.meaning = Meaning::reads;
     if (has_news) return;
-    // Some clients notice a rebalance only when their fetch is back, so none waits for long.
+    // Cap the wait, because some clients notice a rebalance only when their fetch returns.
     constexpr std::int64_t longest_wait_ms = 500;
     step.role = Role::waiting;
     step.timeout = std::chrono::milliseconds{std::min(body["MaxWaitMs"].number(), longest_wait_ms)};

@@ -12,10 +12,10 @@ namespace {
 struct PartitionFields {
     std::string_view request;
     std::string_view topics, topic_results, topic_name;
-    /// `index` is empty if the list has only numbers.
+    /// `index` is empty if the request lists partitions as plain numbers.
     std::string_view partitions, index, partition_results, result_index;
     std::string_view error = "ErrorCode";
-    /// A field whose default is not the one for "unknown".
+    /// A response field that must be set to -1 ("unknown") on error, because its default differs.
     std::string_view unknown = {};
 };
 
@@ -73,7 +73,7 @@ Error error_at_other_node(const Request& request) {
     if (name == "Produce" || name == "Fetch" || name == "ListOffsets" ||
         name == "OffsetForLeaderEpoch")
         return Error::not_leader_or_follower;
-    // Any node gives out the id of a producer without transactions.
+    // InitProducerId without a transactional id needs no coordinator: any node can answer it.
     const Value* const transaction = request.body.find("TransactionalId");
     const bool is_for_coordinator = request.body.find("GroupId") != nullptr ||
                                     name == "AddPartitionsToTxn" ||

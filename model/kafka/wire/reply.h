@@ -5,9 +5,10 @@
 namespace redeliver::model::kafka::wire {
 
 struct Reply {
-    /// Empty for a Produce with `acks=0`.
+    /// The response frame. Empty for a Produce with `acks=0`.
     std::string bytes = {};
-    /// Advice for the user, if the request was refused. It is worded as for ProtocolViolation.
+    /// Advice for the user, if the request was refused. As in ProtocolViolation, the text continues
+    /// a sentence that starts with the client's name.
     std::string problem = {};
     /// The connection must be closed after these bytes.
     bool closes = false;

@@ -85,7 +85,7 @@ Request parse_request(std::string_view frame) {
 }
 
 std::string write_response(const Request& request, const Value& body) {
-    // A client that asks in a version that is too new can read version 0.
+    // Answer an unsupported ApiVersions version in version 0, which every client can read.
     const bool is_served = request.api->versions.contains(request.version);
     const Layout layout =
         response_layout(*request.api, is_served ? request.version : std::int16_t{0});

@@ -14,7 +14,7 @@ namespace redeliver::model::kafka::wire {
 
 struct Request {
     const Api* api = nullptr;
-    /// Only ApiVersions can have one that is not served. Its body is then empty.
+    /// Only an ApiVersions request can have an unsupported version. Its body is then empty.
     std::int16_t version = 0;
     std::int32_t correlation_id = 0;
     std::string client_id = {};
@@ -28,19 +28,19 @@ struct Request {
 std::optional<std::string_view> first_frame(std::string_view input);
 /// Throws ProtocolViolation if the request is not served or is malformed.
 Request parse_request(std::string_view frame);
-/// The whole frame.
+/// Serializes a response, including its length prefix and header.
 std::string write_response(const Request& request, const Value& body);
 
-/// What a request is about. It can be had without executing the request.
+/// The group, topics and records that a request names. `summarize` does not execute the request.
 struct RequestSummary {
     struct Produced {
         std::string topic;
         std::int32_t partition = 0;
         std::vector<WireRecord> records = {};
     };
-    std::string group = {};  ///< Empty if it names none. Of several, the first.
+    std::string group = {};  ///< The first group that the request names, if any.
     std::vector<std::string> topics = {};
-    std::vector<Produced> produced = {};  ///< Without the batches that are malformed.
+    std::vector<Produced> produced = {};  ///< Malformed batches are left out.
 };
 RequestSummary summarize(const Request& request);
 

@@ -15,7 +15,7 @@ struct Versions {
     bool contains(std::int16_t version) const { return first <= version && version <= last; }
 };
 
-/// One row of a message's table. The members of a structure follow it, one level deeper.
+/// One field in a message's schema table. The members of a structure follow it, one level deeper.
 struct Field {
     enum class Type : std::uint8_t {
         boolean,
@@ -36,7 +36,8 @@ struct Field {
     Shape shape{};
     Versions versions;
     Versions nullable = {};
-    /// The default of a number. Any other field is null by default if this is -1, or else empty.
+    /// The default value of a numeric field. For other fields, -1 means that the default is null,
+    /// and anything else that it is empty.
     std::int64_t fallback = 0;
 };
 using Fields = std::span<const Field>;

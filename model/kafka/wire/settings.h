@@ -12,17 +12,18 @@
 
 namespace redeliver::model::kafka::wire {
 
-/// Over all topics. It bounds the memory that a request can claim, and the size of Metadata.
+/// The limit on partitions across all topics. It bounds the memory that a request can claim, and
+/// the size of a Metadata response.
 inline constexpr std::int32_t max_partitions = 100'000;
 
 struct LoginStep {
-    /// Nothing if the login has failed.
+    /// The server's answer to the client, or nullopt if the login has failed.
     std::optional<std::string> answer = {};
     bool is_last = false;
 };
-/// Gets the messages of one SASL login, in order.
+/// One SASL login. Call it with each of the client's messages, in order.
 using Login = std::function<LoginStep(std::string_view message)>;
-/// Returns an empty function for a mechanism that it does not know.
+/// Starts a login for a SASL mechanism. Returns an empty function if the mechanism is unknown.
 using StartLogin = std::function<Login(const std::string& mechanism)>;
 
 struct Settings {
@@ -30,15 +31,16 @@ struct Settings {
     std::map<std::string, std::int32_t> topics = {};
     /// `num.partitions`
     std::int32_t default_partitions = 1;
-    /// Where a new log starts, as if retention had deleted the records before.
+    /// The offset at which a new log starts, as if retention had deleted the earlier records.
     std::int32_t first_offset = 0;
-    /// Kafka's delays protect large groups from many rebalances. In a test they only cost time.
+    /// Shorter delays than Kafka's. Its defaults protect large groups from frequent rebalances, but
+    /// in a test they only cost time.
     GroupConfig groups = {.initial_rebalance_delay = {},
                           .consumer_heartbeat_interval = std::chrono::milliseconds{500},
                           .consumer_assignment_interval = {}};
     /// The most bytes that all logs may hold. Beyond it, Produce fails as it does on a full disk.
     std::size_t max_memory = SIZE_MAX;
-    /// For SCRAM. PLAIN needs none, and accepts any password.
+    /// Handles SCRAM logins. PLAIN does not need this, and accepts any password.
     StartLogin start_login = {};
 };
 

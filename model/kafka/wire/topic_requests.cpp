@@ -1,4 +1,4 @@
-// The admin requests about topics.
+// Handlers for the admin requests about topics.
 
 #include <algorithm>
 #include <charconv>
@@ -34,7 +34,8 @@ TopicOutcome create_topic(const Call& call, const Value& wanted, Value& result) 
     }
     if (partitions < 1) return {invalid_partitions, "a topic needs at least one partition"};
     if (!node.has_room_for(partitions)) return {invalid_partitions, too_many_partitions};
-    // A larger factor is accepted, so that an application runs with its production settings.
+    // Accept any replication factor although there is one node, so that an application can run with
+    // its production settings.
     if (const std::int32_t factor = wanted["ReplicationFactor"].int32(); factor < 1 && factor != -1)
         return {invalid_replication_factor, "the replication factor must be positive, or -1"};
 
@@ -70,7 +71,7 @@ TopicOutcome grow_topic(const Call& call, const Value& wanted) {
     return {};
 }
 
-/// With the protocol's numbers.
+/// Where a setting's value comes from. The numbers are those of DescribeConfigs.
 enum class ConfigSource : std::uint8_t { topic = 1, built_in = 5 };
 
 void add_config(Value& result, const Value& resource, std::string_view name, std::string_view value,

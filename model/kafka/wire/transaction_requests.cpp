@@ -1,11 +1,12 @@
-// Producer ids and transactions. The node writes the markers before it takes the next request.
+// Handlers for producer ids and transactions. The node writes a transaction's markers before it
+// takes the next request.
 
 #include "model/kafka/wire/handlers.h"
 
 namespace redeliver::model::kafka::wire {
 namespace {
 
-/// Older versions do not know PRODUCER_FENCED (KIP-588).
+/// Maps PRODUCER_FENCED to INVALID_PRODUCER_EPOCH for request versions before KIP-588.
 Error for_version(const Call& call, Error error) {
     const int known_from = call.request.name() == "InitProducerId" ? 4 : 2;
     const bool is_unknown = error == Error::producer_fenced && call.request.version < known_from;

@@ -21,8 +21,8 @@ std::string json_string(const std::string& text) {
     return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-/// Kafka has no property for it. These are the headers of CloudEvents, Debezium's outbox and
-/// others.
+/// The record's message id, or "" if it has none. Kafka has no field for one, so this looks for the
+/// headers that CloudEvents, Debezium's outbox and others use.
 std::string message_id_of(const WireRecord& record) {
     const auto letters_of = [](const WireRecord::Header& header) {
         std::string letters;

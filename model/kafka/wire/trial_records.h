@@ -19,20 +19,22 @@ class TrialRecords {
 public:
     void next_trial(Node& node);
 
-    /// Those at offsets in [from, to) that a consumer with this isolation sees.
+    /// This trial's records at offsets in [from, to) that a consumer with this isolation sees.
     std::vector<Item*> between(Node& node, TopicPartition which, Offset from,
                                Offset to = std::numeric_limits<Offset>::max(),
                                Isolation isolation = Isolation::read_committed);
     Offset start_of(TopicPartition partition) const;
     /// The next owner of the partition starts where `auto.offset.reset` says.
     void expect_reset(TopicPartition partition) { resets_.insert(partition); }
-    /// An owner fetches from here. After a reset, or if it `is_only_trace` of the consumer's
-    /// progress, the records before count as committed.
+    /// Notes that the partition's owner fetches from `offset`. The records before it count as
+    /// committed in two cases: after `expect_reset`, and if `is_only_trace`, which means that the
+    /// consumer commits no offsets and only its fetches show its progress.
     void note_position(TopicPartition partition, Offset offset, bool is_only_trace);
     void note_delivery(const std::string& id, const std::string& consumer);
-    /// One for each topic, with its committed records.
+    /// One Place for each topic that has records of this trial. Records of open or aborted
+    /// transactions are left out.
     std::vector<Place> places(Node& node, const Memberships& memberships);
-    /// The key and the value of an item of `places`.
+    /// The key and value of the record with this id, as listed by `places`.
     const OutgoingMessage& message(const std::string& id) const { return messages_.at(id); }
 
     static std::string id_of(const std::string& topic, std::int32_t partition, Offset offset);
@@ -45,7 +47,8 @@ private:
     std::map<std::string, OutgoingMessage> messages_;
 };
 
-/// The value, the key and the headers in one text, in which a message's key is searched.
+/// Joins the record's value, key and headers into one text. The tester searches this text to find
+/// the message that the record belongs to.
 std::string text_of(const WireRecord& record);
 
 /// The record for the fields of --message. `@key` is its key, `@value` its value, and any other

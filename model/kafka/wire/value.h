@@ -20,7 +20,7 @@ public:
     explicit Value(std::string_view text);
     static Value null();
 
-    // Not inline, because handlers would compile them again at every use.
+    // Not inline, so that they are not compiled again at every use in a handler.
     Value(const Value& other);
     Value(Value&& other) noexcept;
     Value& operator=(const Value& other);
@@ -31,28 +31,29 @@ public:
     std::int64_t number() const { return number_; }
     std::int32_t int32() const { return static_cast<std::int32_t>(number_); }
     bool is_true() const { return number_ != 0; }
-    /// Empty for null.
+    /// The text, or an empty string if the value is null.
     const std::string& text() const { return text_; }
     std::optional<std::string> nullable_text() const;
     /// The elements of an array, or the members of a structure. Empty for null.
     const std::vector<Value>& items() const { return items_; }
-    /// Its name as a member of a structure.
+    /// This value's name, if it is a member of a structure.
     std::string_view name() const { return name_; }
 
     const Value* find(std::string_view name) const;
-    /// The member must exist. A message that was read has the members of all versions.
+    /// Returns a member, which must exist. A parsed message has the members of all versions.
     const Value& operator[](std::string_view name) const;
 
-    /// These return the structure itself.
+    /// These set a member, and return the structure itself so that calls can be chained.
     Value& set(std::string_view name, Value value);
     Value& set(std::string_view name, std::int64_t number);
     Value& set(std::string_view name, std::string_view text);
     Value& set(std::string_view name, Error error);
     Value& set_nullable(std::string_view name, const std::optional<std::string>& text);
 
-    /// Appends to this array, and returns the new element. It is valid until the next is appended.
+    /// Appends to this array, and returns the new element. The reference is valid until the next
+    /// append.
     Value& append(Value element);
-    /// The same for the member of this name, which is created if it is missing.
+    /// Appends to the array member `name`, which is created if it is missing.
     Value& add(std::string_view name, Value element);
     Value& add(std::string_view name);
 
