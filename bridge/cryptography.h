@@ -5,25 +5,26 @@
 #include <string_view>
 #include <vector>
 
-/// What TLS and SCRAM need. Only the `redeliver` program links OpenSSL, which provides it. So a
-/// project that uses the libraries does not need OpenSSL.
+/// The cryptography that TLS and SCRAM need, as interfaces. OpenSSL implements them, and only the
+/// `redeliver` program links it. So a project that uses the libraries does not need OpenSSL.
 namespace redeliver::bridge {
 
-/// The server's side of one TLS connection. It knows bytes and no sockets.
+/// The server's side of one TLS connection. It works on byte buffers, and the caller does the I/O.
 class TlsSession {
 public:
     virtual ~TlsSession() = default;
 
-    /// Takes bytes as they arrive, cut anywhere. Throws model::ProtocolViolation if the client
-    /// refuses the certificate, or has no version or cipher in common with the server.
+    /// Takes bytes from the client, in chunks of any size, and returns the plaintext. Throws
+    /// model::ProtocolViolation if the client refuses the certificate, or has no version or cipher
+    /// in common with the server.
     virtual std::string decrypt(std::string_view bytes) = 0;
-    /// Bytes wait until the handshake is over.
+    /// Encrypts bytes for the client. They are buffered until the handshake is complete.
     virtual void encrypt(std::string_view bytes) = 0;
     /// Tells the client that nothing more will come.
     virtual void close() = 0;
-    /// What must be sent to the client.
+    /// Removes and returns the bytes that must be sent to the client.
     virtual std::string take_output() = 0;
-    /// The client has closed the session, or has broken it.
+    /// Whether the client has closed the session, or a TLS error has ended it.
     virtual bool has_ended() const = 0;
     virtual bool is_established() const = 0;
 };
@@ -35,9 +36,9 @@ public:
     virtual ~CertificateAuthority() = default;
 
     virtual std::string pem() const = 0;
-    /// A JKS file with the password `changeit`.
+    /// Returns the CA's certificate as a Java keystore (JKS) with the password `changeit`.
     virtual std::string java_trust_store() const = 0;
-    /// The session must end before this object.
+    /// Starts a TLS session for a new client. The session must not outlive this object.
     virtual std::unique_ptr<TlsSession> accept() const = 0;
 };
 
@@ -62,7 +63,7 @@ public:
 /// Null until `use_openssl` has been called.
 inline const Cryptography* cryptography = nullptr;
 
-/// It is in the library redeliver_openssl.
+/// Points `cryptography` at the OpenSSL implementation. Defined in the library redeliver_openssl.
 void use_openssl();
 
 }  // namespace redeliver::bridge

@@ -63,10 +63,11 @@ Key make_key() {
 
 using Extensions = std::vector<std::pair<int, std::string>>;
 
-/// Without an issuer, it is signed by itself.
+/// Makes an X.509 certificate, which is self-signed if `issuer` is null.
 Certificate make_certificate(std::string_view name, EVP_PKEY* key, Extensions extensions,
                              X509* issuer, EVP_PKEY* issuer_key) {
-    // Workers skip time, and all trials with the same processes add up.
+    // Tests move the workers' clocks forward, and the jumps add up over all trials that reuse the
+    // same processes. The certificate must not expire because of that.
     constexpr int valid_days = 100 * 365;
     Certificate certificate(X509_new());
     X509* const own = certificate.get();
@@ -82,7 +83,7 @@ Certificate make_certificate(std::string_view name, EVP_PKEY* key, Extensions ex
                                        bytes_in(name), static_cast<int>(name.size()), -1, 0) == 1 &&
             X509_set_issuer_name(own, X509_get_subject_name(issuer)) == 1 &&
             X509_set_pubkey(own, key) == 1);
-    // Python 3.13 insists on these.
+    // Python 3.13 rejects a certificate that lacks these two extensions.
     extensions.emplace_back(NID_subject_key_identifier, "hash");
     extensions.emplace_back(NID_authority_key_identifier, "keyid:always");
     X509V3_CTX context{};
@@ -140,7 +141,8 @@ public:
     bool is_established() const override { return SSL_is_init_finished(ssl_.get()) != 0; }
 
 private:
-    /// Other errors come from clients that give up, as they may after a fault.
+    /// Throws ProtocolViolation for the TLS errors that the user must fix. Other errors are
+    /// ignored: they come from clients that give up, which is normal after a fault.
     static void explain(unsigned long error) {
         constexpr std::array distrust = {
             SSL_R_TLSV1_ALERT_UNKNOWN_CA, SSL_R_SSLV3_ALERT_BAD_CERTIFICATE,
@@ -169,7 +171,8 @@ private:
     bool is_broken_ = false;
 };
 
-/// A client that offers nothing else than HTTP/2 would hang up without a word.
+/// The ALPN callback. It fails the handshake of a client that offers HTTP/2 but not HTTP/1, so that
+/// we can report the cause. Such a client would otherwise disconnect silently.
 int refuse_only_http2(SSL* /*session*/, const unsigned char** /*chosen*/, unsigned char* /*size*/,
                       const unsigned char* offered, unsigned length, void* /*data*/) {
     const std::string_view protocols(reinterpret_cast<const char*>(offered), length);
@@ -187,7 +190,8 @@ public:
                                 {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
                                  {NID_key_usage, "critical,keyCertSign,cRLSign"}},
                                 nullptr, own_key.get());
-        // Some clients compare an address with the names.
+        // 127.0.0.1 is also listed as a DNS name, because some clients match an IP address against
+        // the DNS names.
         std::string names = "DNS:localhost,DNS:127.0.0.1,IP:127.0.0.1,IP:::1";
         for (const std::string& host : hosts)
             names +=
@@ -203,7 +207,7 @@ public:
         require(context != nullptr && SSL_CTX_use_certificate(context, server.get()) == 1 &&
                 SSL_CTX_use_PrivateKey(context, key.get()) == 1);
         SSL_CTX_set_alpn_select_cb(context, refuse_only_http2, nullptr);
-        // Every connection then takes the same turns.
+        // Turn off session resumption, so that every connection has the same handshake.
         SSL_CTX_set_num_tickets(context, 0);
         SSL_CTX_set_options(context, SSL_OP_NO_TICKET);
         SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
@@ -215,7 +219,8 @@ public:
         return take_all(buffer.get());
     }
 
-    /// OpenSSL 3.0 cannot mark a certificate in a PKCS #12 file as trusted for Java.
+    /// Writes the JKS format by hand, because OpenSSL 3.0 cannot mark a certificate in a PKCS #12
+    /// file as trusted for Java.
     std::string java_trust_store() const override {
         const Buffer buffer(BIO_new(BIO_s_mem()));
         require(i2d_X509_bio(buffer.get(), own_.get()) == 1);
@@ -289,7 +294,8 @@ public:
     }
 
 private:
-    /// The machine's configuration may name modules, which a static program cannot load.
+    /// Initializes OpenSSL without the machine's configuration file. That file may name modules,
+    /// which a statically linked program cannot load.
     static void start() { OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr); }
 
     static const EVP_MD* algorithm(Hash hash) {

@@ -1,4 +1,4 @@
-// Sources: RFC 5802 and RFC 7677.
+// The server's side of a SCRAM login. Sources: RFC 5802 and RFC 7677.
 
 #include "bridge/scram.h"
 
@@ -20,7 +20,7 @@ using Hash = Cryptography::Hash;
 // Nothing is secret in a test, and fixed values give every login the same bytes.
 constexpr std::string_view scram_salt = "redeliver's salt";
 constexpr std::string_view server_nonce = "redeliver";
-/// The least that Kafka's clients accept.
+/// The lowest PBKDF2 iteration count that Kafka's clients accept.
 constexpr int scram_iterations = 4096;
 
 class ScramLogin {
@@ -33,7 +33,7 @@ public:
     }
 
 private:
-    /// `n,,n=user,r=nonce`
+    /// Answers the client-first message, which looks like `n,,n=user,r=nonce`.
     model::kafka::wire::LoginStep answer_first(std::string_view message) {
         const std::size_t user = message.find(",n=");
         const std::size_t nonce = message.find(",r=", user);
@@ -46,7 +46,7 @@ private:
         return {.answer = answer};
     }
 
-    /// `c=biws,r=nonce,p=proof`
+    /// Checks and answers the client-final message, which looks like `c=biws,r=nonce,p=proof`.
     model::kafka::wire::LoginStep answer_final(std::string_view message) const {
         const Cryptography& with = *cryptography;
         const std::size_t proof_at = message.rfind(",p=");

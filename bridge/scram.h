@@ -4,8 +4,9 @@
 
 namespace redeliver::bridge {
 
-/// SCRAM logins for any user, with the password in REDELIVER_SCRAM_PASSWORD. It is empty if that is
-/// not set. The server must know the password, because it has to prove so to the client.
+/// Returns a function that starts SCRAM logins for any user, with the password in
+/// REDELIVER_SCRAM_PASSWORD. The function is empty if that variable is not set. The server needs
+/// the password, because SCRAM makes it prove to the client that it knows it.
 model::kafka::wire::StartLogin scram_from_environment();
 
 }  // namespace redeliver::bridge

@@ -14,16 +14,17 @@
 /// The brokers of `redeliver serve`.
 namespace redeliver::bridge {
 
-/// Gets one line for each protocol violation, each note and each new kind of refusal.
+/// A callback that gets one line of text for each protocol violation, each note from the broker,
+/// and each new kind of refused request.
 using Report = std::function<void(const std::string&)>;
 
 std::unique_ptr<ServedBroker> served_redis(const model::redis::resp::Settings& settings);
 std::unique_ptr<ServedBroker> served_kafka(const model::kafka::wire::Settings& settings,
                                            Report report);
-/// Any server that has each reply ready at once, as RabbitMQ and SQS do.
+/// Adapts a server whose reply is ready as soon as a request is executed, such as RabbitMQ or SQS.
 std::unique_ptr<ServedBroker> served(std::unique_ptr<model::Server> server, Report report);
 
-/// The broker then also accepts clients that begin with TLS. `authority` outlives it.
+/// Wraps a broker so that it also accepts TLS clients. `authority` must outlive the result.
 std::unique_ptr<ServedBroker> with_tls(std::unique_ptr<ServedBroker> broker,
                                        const CertificateAuthority& authority, Report report);
 
@@ -32,7 +33,8 @@ inline sim::WallTime machine_time() {
         std::chrono::system_clock::now().time_since_epoch())};
 }
 
-/// Starts at the machine's time. Leases and sessions must not end because that clock is set.
+/// A monotonic clock that starts at the system time. Leases and sessions use it so that they do not
+/// expire when somebody changes the system clock.
 class SteadyTime {
 public:
     sim::WallTime now() const {

@@ -17,7 +17,8 @@ public:
     void start(Sockets& sockets, std::uint16_t /*port*/) override { sockets_ = &sockets; }
 
     void open(ConnectionId id, const SocketAddress& local, const SocketAddress& remote) override {
-        // The address by which this client came is one that it can reach, unlike 0.0.0.0.
+        // Advertise the address that this client connected to. The listen address may be 0.0.0.0,
+        // which the client cannot use.
         endpoint_.open(id, {.advertised_host = local.host,
                             .advertised_port = local.port,
                             .client_host = remote.host});
@@ -33,8 +34,9 @@ public:
 
     void end_input(ConnectionId id) override { clients_.at(id).has_sent_all = true; }
 
-    /// A request of one client can end the wait of any other. A client with many slow requests must
-    /// not keep the others from being read, so the rest is put off when the turn is over.
+    /// Loops over all clients until none has a request to execute, because one client's request can
+    /// unblock another client. Returns early after 20 ms and asks to be called again, so that a
+    /// client with many slow requests does not keep the other sockets from being read.
     std::optional<sim::Duration> serve() override {
         const sim::WallTime turn_ends = time_.now() + std::chrono::milliseconds{20};
         endpoint_.advance(time_.now());
@@ -48,9 +50,9 @@ public:
 private:
     struct Client {
         std::string name;
-        /// A client that retries would otherwise fill the terminal.
+        /// Kept to suppress repeats, because a client that retries would fill the terminal.
         std::string last_problem;
-        /// It has closed its side. What it sent before is still executed.
+        /// The client has closed its side. The requests that it sent before are still executed.
         bool has_sent_all = false;
         bool is_ending = false;
     };
@@ -72,8 +74,9 @@ private:
         return has_executed;
     }
 
-    /// Executes at most one request, and returns whether it has. A client's next request waits
-    /// until it has read the last response, so one that never reads costs one response's memory.
+    /// Executes at most one request of the client, and returns whether it did. The next request
+    /// waits until the last response has been written to the socket. So a client that never reads
+    /// holds only one response in memory.
     bool serve(ConnectionId id, Client& client) {
         bool has_executed = false;
         try {

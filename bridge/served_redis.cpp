@@ -7,7 +7,7 @@
 namespace redeliver::bridge {
 namespace {
 
-/// As in Redis, keys expire by the machine's clock.
+/// The Redis of `redeliver serve`. As in real Redis, keys expire by the system clock.
 class ServedRedis final : public ServedBroker {
 public:
     explicit ServedRedis(const model::redis::resp::Settings& settings) : endpoint_(settings) {}
@@ -41,7 +41,8 @@ public:
         }
         const auto next = endpoint_.next_deadline();
         if (!next) return {};
-        // The clock may be set meanwhile, and a timer cannot count to the latest deadlines.
+        // Wake up at least once a minute: the system clock may be changed meanwhile, and a very
+        // distant deadline would overflow the timer.
         const sim::WallTime now = machine_time();
         return std::min(*next, now + std::chrono::minutes{1}) - now;
     }
@@ -61,7 +62,8 @@ private:
         endpoint_.disconnect(session_of(client), machine_time(), traffic_);
     }
 
-    /// Dropping a client can cause more traffic.
+    /// Sends the endpoint's output and closes the connections that it has ended. This is a loop
+    /// because dropping a client can produce more output.
     void deliver() {
         while (!traffic_.sent.empty() || !traffic_.closed.empty() || traffic_.shutdown) {
             const model::redis::resp::Traffic work = std::exchange(traffic_, {});

@@ -12,8 +12,8 @@ namespace {
 
 /// A client with this much unread output gets no more until it reads.
 constexpr std::size_t max_unsent_bytes = std::size_t{1} << 20U;
-/// A client with this much unexecuted input is not read. It must exceed what a broker needs to
-/// parse at once: an AMQP frame, or the header of an HTTP request.
+/// The server stops reading from a client that has this much unexecuted input. The limit must
+/// exceed what a broker needs to parse at once: an AMQP frame, or the header of an HTTP request.
 constexpr std::size_t max_read_ahead_bytes = std::size_t{256} << 10U;
 
 class ServedServer final : public ServedBroker {
@@ -53,13 +53,14 @@ public:
     std::optional<sim::Duration> serve() override {
         using std::chrono::milliseconds;
         set_time();
-        // A request of one client can end the wait of any other.
+        // Repeat until nothing changes, because one client's request can unblock another client.
         for (bool has_changed = true; std::exchange(has_changed, false);)
             for (auto next = clients_.begin(); next != clients_.end();)
                 // Serving a client may remove it.
                 if (serve((next++)->first)) has_changed = true;
         report_news();
-        // Heartbeats are no deadlines of the broker. The shortest possible ones are 500 ms apart.
+        // The broker's deadlines do not include heartbeats, so wake up every 250 ms while clients
+        // are connected. Heartbeats are at least 500 ms apart.
         sim::WallTime next = now_ + milliseconds{clients_.empty() ? 60'000 : 250};
         next = std::min(next, server_->time_limits().next_deadline.value_or(next));
         for (const auto& [id, client] : clients_)
@@ -70,7 +71,7 @@ public:
 private:
     struct Client {
         std::string name;
-        /// When its waiting request times out.
+        /// When the client's blocked request times out.
         std::optional<sim::WallTime> waits_until;
     };
 
@@ -85,7 +86,8 @@ private:
                 if (reported_.insert(line).second) report_(line);
     }
 
-    /// Does one thing for the client. Returns false if there is nothing to do.
+    /// Sends the client's pending pushes, or else executes one of its requests. Returns false if
+    /// there is nothing to do.
     bool serve(ConnectionId id) try {
         if (sockets_->unsent(id) >= max_unsent_bytes) sockets_->flush(id);
         const bool is_behind = sockets_->unsent(id) >= max_unsent_bytes;
@@ -93,7 +95,8 @@ private:
         Client& client = clients_.at(id);
         const model::Request* const request = server_->request(id);
         if (request == nullptr || !is_due(client, *request)) return false;
-        // A client may publish a lot before it reads what its own consumer has been sent.
+        // While the client is behind with reading, execute only requests that get no reply. Those
+        // must go on, because a client may publish a lot before it reads its deliveries.
         if (is_behind && !request->is_unanswered) return false;
         client.waits_until.reset();
         server_->execute(id);

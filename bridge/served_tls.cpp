@@ -9,7 +9,8 @@
 namespace redeliver::bridge {
 namespace {
 
-/// To the broker it is the sockets, and to the sockets it is the broker.
+/// A TLS layer between the sockets and a broker. It implements both interfaces: the broker uses it
+/// as its Sockets, and the socket server uses it as its ServedBroker.
 class ServedWithTls final : public ServedBroker, public Sockets {
 public:
     ServedWithTls(std::unique_ptr<ServedBroker> broker, const CertificateAuthority& authority,

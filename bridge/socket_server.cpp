@@ -22,10 +22,10 @@ using asio::ip::tcp;
 using Failure = boost::system::error_code;
 
 constexpr std::chrono::seconds closing_time{2};
-/// No client is accepted for this long when the process has no file descriptors left.
+/// How long to pause after `accept` fails, usually because the process is out of file descriptors.
 constexpr std::chrono::milliseconds pause_when_exhausted{100};
 
-/// A peer that is gone already has no address.
+/// Returns `?` as the host after an error, which happens if the peer has already disconnected.
 SocketAddress address_of(const tcp::endpoint& end, const Failure& error) {
     if (error) return {"?", 0};
     return {end.address().to_string(), end.port()};
@@ -45,8 +45,8 @@ std::string SocketAddress::text() const {
     return is_v6 ? fmt::format("[{}]:{}", host, port) : fmt::format("{}:{}", host, port);
 }
 
-/// Completion handlers name their client by its id, which is never used again. So a handler that
-/// outlives its client finds nothing.
+/// The event loop and its connections. Completion handlers look up their client by its id, and ids
+/// are never reused. So a handler that outlives its client finds nothing and is harmless.
 class SocketServer::State final : public Sockets {
 public:
     State(std::unique_ptr<ServedBroker> broker, const SocketAddress& address) try
@@ -97,9 +97,9 @@ public:
             client->output.erase(0, sent);
             return await_room(id, *client);
         }
-        // The next read shows the broker that the connection is broken.
+        // The broker learns of a failed write later, when the next read fails too.
         client->is_broken |= error.failed();
-        // An idle client keeps no buffer.
+        // Free the buffer, so that idle clients use no memory for it.
         std::string().swap(client->output);
         if (client->closing == Closing::lingering && !client->is_broken)
             std::ignore = client->socket.shutdown(tcp::socket::shutdown_send, error);
@@ -193,7 +193,7 @@ private:
         });
     }
 
-    /// Reads one block, so that the other clients come next.
+    /// Reads only one block per call, so that a fast sender cannot starve the other clients.
     void read(ConnectionId id) {
         Client* const client = find(id);
         if (!client || client->closing == Closing::after_output) return;
@@ -207,7 +207,7 @@ private:
         serve_soon();
     }
 
-    /// A connection that is not read may still break.
+    /// Stops reading from the client (backpressure), but still watches its socket for errors.
     void hold_back(ConnectionId id, Client& client) {
         held_back_.insert(id);
         if (std::exchange(client.awaits_error, true)) return;
@@ -222,7 +222,8 @@ private:
         serve_soon();
     }
 
-    /// All clients that are ready are read first.
+    /// Schedules one call of `serve` after the handlers that are ready, so that all clients with
+    /// input are read first.
     void serve_soon() {
         if (!std::exchange(is_serve_posted_, true)) asio::post(context_, [this] { serve(); });
     }

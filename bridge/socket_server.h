@@ -15,14 +15,14 @@ namespace redeliver::bridge {
 
 using model::ConnectionId;
 
-/// Why a server cannot listen where it was asked to, in one line.
+/// Thrown if the server cannot listen on the requested address. The message is one line.
 class CannotListen : public std::runtime_error {
 public:
     using std::runtime_error::runtime_error;
 };
 
-/// Whether the text is an IP address, and whether only this machine can reach it. Names are not
-/// looked up.
+/// Classifies a text as no IP address, a loopback address, or any other IP address. Host names are
+/// not resolved.
 enum class Reach : std::uint8_t { no_address, this_machine, network };
 Reach reach_of(const std::string& address);
 
@@ -30,7 +30,7 @@ struct SocketAddress {
     std::string host = "127.0.0.1";
     std::uint16_t port = 0;
 
-    /// `127.0.0.1:6379`, `[::1]:6379`
+    /// Formats the address, as in `127.0.0.1:6379` or `[::1]:6379`.
     std::string text() const;
 };
 
@@ -41,25 +41,28 @@ public:
         at_once,
         /// The client has two seconds to read what it was sent.
         after_output,
-        /// The socket also stays open until the client closes it, and input is thrown away. A reset
+        /// Like `after_output`, but the socket stays open until the client closes it or the two
+        /// seconds end, and its input is discarded. Closing earlier could send a TCP reset, which
         /// could make the client lose the last reply.
         lingering
     };
 
     virtual ~Sockets() = default;
 
-    /// The bytes leave at `flush`, or when the broker's `serve` has returned.
+    /// Buffers bytes for the client. They are sent by `flush`, or after the broker's `serve`
+    /// returns.
     virtual void queue(ConnectionId client, std::string_view bytes) = 0;
-    /// Hands the kernel as much as it takes. `serve` is called again when it takes more.
+    /// Writes as much buffered output as the socket accepts. If some is left, the broker's `serve`
+    /// is called again when the socket becomes writable.
     virtual void flush(ConnectionId client) = 0;
     virtual std::size_t unsent(ConnectionId client) const = 0;
-    /// The broker hears nothing more of this client.
+    /// Closes the connection. The broker gets no further calls about this client.
     virtual void close(ConnectionId client, Closing how) = 0;
     /// Closes all connections after their output, and ends the server.
     virtual void shut_down() = 0;
 };
 
-/// A broker's model on the real clock. It knows bytes and no sockets.
+/// A broker model that runs on the real clock. It works on bytes, and SocketServer does the I/O.
 class ServedBroker {
 public:
     virtual ~ServedBroker() = default;
@@ -73,7 +76,8 @@ public:
     virtual void end_input(ConnectionId client) = 0;
     /// While this is false, the client is not read, so TCP slows it down.
     virtual bool wants_input(ConnectionId /*client*/) const { return true; }
-    /// Called after anything has happened. Returns when to call it again at the latest.
+    /// Does the broker's pending work. Called after every socket event. Returns the longest time to
+    /// wait before the next call, or nothing if there is no deadline.
     virtual std::optional<sim::Duration> serve() = 0;
 };
 
@@ -88,7 +92,7 @@ public:
     SocketServer& operator=(const SocketServer&) = delete;
 
     std::uint16_t port() const;
-    /// From now on, SIGINT and SIGTERM do what `stop` does.
+    /// Makes SIGINT and SIGTERM stop the server, as `stop` does.
     void stop_on_signals();
     /// Serves until it is stopped, or until the broker shuts it down.
     void run();

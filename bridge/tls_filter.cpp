@@ -17,14 +17,14 @@ constexpr std::string_view handshake_record = "\x16\x03";
 constexpr std::string_view postgres_tls_request = "\0\0\0\x08\x04\xD2\x16\x2F"sv;
 constexpr std::string_view postgres_gss_request = "\0\0\0\x08\x04\xD2\x16\x30"sv;
 constexpr std::string_view smtp_tls_request = "STARTTLS\r\n";
-/// The head of a packet of 32 bytes with the number 1. A login is longer.
+/// The header of MySQL's SSLRequest packet: length 32, sequence number 1. A login packet is longer.
 constexpr std::string_view mysql_tls_request = "\x20\0\0\x01"sv;
 constexpr std::size_t mysql_head = 4;
 constexpr std::size_t mysql_number_at = 3;
-/// In the second byte of the capabilities.
+/// The CLIENT_SSL bit, within the second byte of MySQL's capability flags.
 constexpr unsigned mysql_tls_flag = 0x08;
 
-/// 0 while bytes are missing.
+/// Returns the size of the first MySQL packet with its header, or 0 if the packet is incomplete.
 std::size_t mysql_packet_size(std::string_view bytes) {
     if (bytes.size() < mysql_head) return 0;
     std::size_t size = mysql_head;
@@ -95,8 +95,9 @@ bool TlsFilter::look_for_start() {
     return true;
 }
 
-/// The server has not seen the request for TLS, so until the login is over it counts one packet
-/// fewer than the client.
+/// Lowers the sequence number of each login packet by one, and clears the CLIENT_SSL flag. The
+/// server never saw the client's SSLRequest, so until the login is over it has counted one packet
+/// fewer.
 std::string TlsFilter::mysql_login_from_client(std::string_view bytes) {
     head_ += bytes;
     std::string packets;
@@ -132,7 +133,8 @@ void TlsFilter::send(std::string_view bytes) {
         text.insert(text.find('\n') + 1, "250-STARTTLS\r\n");
         may_start_ = true;
     } else if (start_ == TlsStart::mysql && !std::exchange(has_greeted_, true)) {
-        // After the version come the connection's id, eight bytes of salt and a filler.
+        // Set CLIENT_SSL in MySQL's greeting. The capability flags follow the server version, the
+        // connection id, eight bytes of salt and a filler byte.
         constexpr std::size_t flag_after_version = 15;
         const std::size_t version_end = std::min(text.find('\0', mysql_head), text.size());
         may_start_ = version_end + flag_after_version < text.size();

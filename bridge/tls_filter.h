@@ -13,22 +13,24 @@ namespace redeliver::bridge {
 /// ask for TLS is passed through.
 class TlsFilter {
 public:
-    /// Without an authority, it passes everything through.
+    /// If `authority` is null, TLS is off and all bytes pass through unchanged.
     TlsFilter(const CertificateAuthority* authority, model::TlsStart start);
 
-    /// Returns what the server must get. Throws model::ProtocolViolation.
+    /// Takes bytes from the client and returns the plaintext for the server. Throws
+    /// model::ProtocolViolation.
     std::string receive(std::string_view bytes);
-    /// Takes what the server sends.
+    /// Takes plaintext from the server, to be sent to the client.
     void send(std::string_view bytes);
     void close();
-    /// What must be written to the socket.
+    /// Removes and returns the bytes that must be written to the socket.
     std::string take_output();
     bool has_ended() const { return session_ && session_->has_ended(); }
     bool is_in_handshake() const { return session_ && !session_->is_established(); }
     bool is_established() const { return session_ && session_->is_established(); }
 
 private:
-    /// Removes a request for TLS from `head_` and answers it. False while bytes are missing.
+    /// Checks whether `head_` starts TLS, and if so opens the session. A request such as STARTTLS
+    /// is removed and answered. Returns false if more bytes are needed to decide.
     bool look_for_start();
     std::string mysql_login_from_client(std::string_view bytes);
     void mysql_login_from_server(std::string& bytes);
@@ -40,7 +42,7 @@ private:
     bool may_start_ = false;
     bool has_greeted_ = false;
     bool is_in_mysql_login_ = false;
-    /// Input that is too short to tell what it is.
+    /// Buffered input that is still too short to parse.
     std::string head_;
     std::string output_;
 };
