@@ -5,12 +5,13 @@
 #include <map>
 #include <string>
 
-/// What the parsers of requests and replies share.
+/// Helpers that the HTTP request and reply parsers share.
 namespace redeliver::model::http {
 
 inline constexpr std::uint32_t max_header_bytes = 65'536;
 
-/// The fields of one of Beast's messages, by their names in lower case. Repeats are joined.
+/// Returns the headers of a Boost.Beast message, keyed by lower-case name. The values of a repeated
+/// header are joined.
 std::map<std::string, std::string> fields_of(const auto& message) {
     std::map<std::string, std::string> fields;
     for (const auto& field : message) {

@@ -26,8 +26,8 @@ bool ReplyParser::is_done() const { return parser_->http.is_done(); }
 
 bool ReplyParser::ends_at_close() const { return reply_ && parser_->http.need_eof(); }
 
-/// Clients accept lines that end without CR, and a status line without its last blank. Beast does
-/// not, so it gets a corrected copy.
+/// HTTP clients accept lines that end without CR, and a status line with no space after the code.
+/// Beast rejects both, so it gets a corrected copy of the header.
 std::size_t ReplyParser::put_head(std::string_view bytes) {
     constexpr std::string_view version = "HTTP/1.";
     constexpr std::size_t shortest_status_line = std::string_view("HTTP/1.1 200").size();

@@ -13,32 +13,32 @@ inline constexpr std::size_t max_kept_body_bytes = 65'536;
 
 struct Reply {
     std::uint32_t status = 0;
-    /// By their names in lower case.
+    /// The headers, keyed by lower-case name.
     std::map<std::string, std::string> fields = {};
-    /// Up to `max_kept_body_bytes`, without the framing of chunks. It may be compressed.
+    /// The first `max_kept_body_bytes` of the body, without chunk framing. It may be compressed.
     std::string body = {};
 
-    /// Another reply to the same request follows (RFC 9110, section 15.2).
+    /// Whether this is a 1xx reply that another reply will follow (RFC 9110, section 15.2).
     bool is_interim() const { return status / 100 == 1 && status != 101; }
 };
 
 /// Reads one reply of an HTTP/1 server, whose body may be endless.
 class ReplyParser {
 public:
-    /// `method` is that of the request, which decides whether the reply has a body.
+    /// `method` is the request's method. The parser needs it because a reply to HEAD has no body.
     explicit ReplyParser(std::string_view method);
     ReplyParser(const ReplyParser&) = delete;
     ReplyParser& operator=(const ReplyParser&) = delete;
     ~ReplyParser();
 
-    /// Returns how many of the bytes it has used: the whole head, or a part of the body. Returns 0
-    /// if it needs more, or has an error.
+    /// Parses the whole header or a part of the body, and returns the number of bytes consumed.
+    /// Returns 0 if more input is needed, or after an error.
     std::size_t put(std::string_view bytes);
 
-    /// Null until the head is complete. Its body grows with later calls.
+    /// Null until the header is complete. Later calls of `put` append to the reply's body.
     std::shared_ptr<const Reply> reply() const { return reply_; }
     bool is_done() const;
-    /// Whether the end of the connection is the end of the body.
+    /// Whether the body has no declared length, and so ends when the connection closes.
     bool ends_at_close() const;
     /// Why the reply is malformed, if it is.
     const std::string& error() const { return error_; }

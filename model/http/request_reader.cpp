@@ -32,7 +32,7 @@ Request request_of(beast::request<beast::string_body> message, const ReaderOptio
         request.body = std::move(plain);
         return true;
     };
-    // `Transfer-Encoding: gzip, chunked`
+    // Several transfer codings, as in `Transfer-Encoding: gzip, chunked`, mean a compressed body.
     if (message[beast::field::transfer_encoding].find(',') != std::string_view::npos) inflates();
     if (request.fields.contains("content-encoding") && inflates())
         request.fields.erase("content-encoding");
@@ -79,7 +79,8 @@ std::optional<Request> RequestReader::next() {
         used +=
             parser.put(boost::asio::buffer(buffer_.data() + used, buffer_.size() - used), error);
     buffer_.erase(0, used);
-    // The parser takes a chunk's size line only when it is complete, however long it grows.
+    // Beast consumes a chunk's size line only when it is complete, and sets no limit on its length.
+    // So we limit the buffer here.
     const bool needs_more = error == beast::error::need_more;
     if (error == beast::error::header_limit || (needs_more && buffer_.size() > max_header_bytes))
         throw ProtocolViolation(

@@ -9,7 +9,7 @@
 namespace redeliver::model::http {
 namespace {
 
-/// RFC 9110, section 5.6.7.
+/// The current time in the format of the Date header (RFC 9110, section 5.6.7).
 std::string http_date() {
     const std::time_t now = std::time(nullptr);
     std::tm utc{};

@@ -7,8 +7,9 @@
 
 namespace redeliver::model::http {
 
-/// `status` is like `404 Not Found`. `fields` are header lines, each with its CRLF, and include the
-/// content type. Without them, the content type is JSON if the body starts like JSON.
+/// Builds the HTTP response to a request. `status` is like `404 Not Found`. `fields` are header
+/// lines, each with its CRLF, and must include the Content-Type. If `fields` is empty, the type is
+/// JSON for a body that starts with `{` or `[`, and plain text for any other.
 Response response(const Request& request, std::string_view status, std::string_view body,
                   std::string_view fields = {});
 
