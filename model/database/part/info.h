@@ -13,9 +13,9 @@ inline constexpr std::string_view postgres_node_name = "postgres";
 const PartInfo& postgres_part();
 
 std::span<const StepInfo> postgres_steps();
-/// The StepInfo::node of steps that happen in the database.
+/// Returns the database's node. Use it as StepInfo::node for steps that happen in the database.
 sim::NodeId in_postgres(const StepContext& context);
-/// As tables show it: the time since the trial began.
+/// Formats a time for the state tables of a report, as the time since the trial began.
 std::string postgres_instant_text(sim::WallTime time);
 
 }  // namespace redeliver::model

@@ -10,7 +10,8 @@ namespace redeliver::model {
 
 namespace {
 
-/// Of whoever locks rows for reasons of its own: the network counts from 1.
+/// The session for admin commands and initial data. It cannot clash with a client's session,
+/// because the network numbers those from 1.
 constexpr database::SessionId stranger{0};
 
 }  // namespace
@@ -75,7 +76,7 @@ bool DatabaseService::Batch::add(const database::Result& next) {
 
 void DatabaseService::start_batch(database::SessionId id,
                                   std::vector<database::Statement>& statements) {
-    // The slot of the request is used again once its client has timed out.
+    // Move the statements out, because the request's slot is reused if its client times out.
     Batch batch{std::exchange(statements, {})};
     if (continue_batch(id, batch)) {
         send_reply(id, std::move(batch.result));

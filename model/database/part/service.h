@@ -17,7 +17,7 @@
 
 namespace redeliver::model {
 
-/// Hears everything that the model is sent, in order, so that a real server can be sent the same.
+/// Observes all input to the database model, in order, so that it can be replayed on a real server.
 class Witness {
 public:
     virtual ~Witness() = default;
@@ -29,17 +29,17 @@ public:
     virtual void lost(sim::WallTime now) = 0;
 };
 
-/// What a client sends: a statement, or values for one that the service has prepared.
+/// A client's request: a statement, the parameter values for a prepared statement, or a batch.
 struct DatabaseRequest {
     database::Prepared* prepared = nullptr;
     std::size_t parameters = 0;
     std::array<database::Value, database::Prepared::max_parameters> values;
-    database::Statement statement;  ///< Unless one is prepared.
-    /// If there are any, these are executed instead, in order and up to the first error. The result
-    /// has a row for each that succeeded, with the number of rows that it affected.
+    database::Statement statement;  ///< Used only if `prepared` is null.
+    /// If not empty, these statements are executed instead, in order and up to the first error. The
+    /// result has one row per successful statement, which holds the number of affected rows.
     std::vector<database::Statement> batch;
 
-    /// To be written to.
+    /// Switches the request to an unprepared statement, and returns it for the caller to fill in.
     database::Statement& unprepared() {
         prepared = nullptr;
         return statement;
@@ -55,26 +55,28 @@ struct DatabaseRequest {
     }
 };
 
-/// The database model on a node: feeds it what arrives and sends its results. What a committed
-/// change means is for whoever knows the tables to report.
+/// Runs the database model on a simulated node: passes requests to it and sends back the results. A
+/// subclass that knows the schema reports what each committed change means.
 class DatabaseService : public sim::Service, public sim::Obedient, public Part {
 public:
-    /// Whether the replica that takes over in a failover has all that was answered.
+    /// Whether the replica that is promoted in a failover has every acknowledged commit.
     enum class Replica : std::uint8_t { lags, keeps_up };
 
     DatabaseService(sim::World& world, database::Schema schema,
                     const database::Configuration& configuration, Replica replica);
     ~DatabaseService() override;
 
-    /// Once the node exists.
+    /// Sets the node that the service runs on. Call it after the node has been created.
     void attach(sim::NodeId node) { node_ = node; }
-    /// Before the first statement: it keeps what it takes to crash, or to fail over with this lag.
+    /// Makes the server keep enough history to undo commits in a crash, or in a failover to a
+    /// replica with this lag. Call it before the first statement.
     void prepare_to_lose(sim::Duration lag) {
         server_.retain(server_.configuration().wal_flush_interval + lag);
     }
-    /// Before the trial: executes a statement as if long ago, so that no failover loses it.
+    /// Loads initial data before the trial. The statement is dated a year back, so that no failover
+    /// loses it.
     void load(const database::Statement& statement);
-    /// From now on; it must outlive the service.
+    /// Passes all further input to the witness too. The witness must outlive the service.
     void tell(Witness& witness) {
         witness_ = &witness;
         witness.began(server_);
@@ -90,7 +92,7 @@ public:
     void on_crash(sim::CrashOf of) override;
     void on_clock_step() override { arm_timer(); }
     void on_failover(sim::Duration lag) override;
-    // What somebody else does to it; see model/database/part/orders.h.
+    // Admin commands: see model/database/part/orders.h.
     bool understands(std::string_view words) const override;
     bool obey(std::string_view words, sim::Duration lasts) override;
     void relent(std::string_view words) override;
@@ -107,7 +109,8 @@ protected:
     struct Session {
         sim::ExchangeId exchange;
         sim::NodeId client = sim::NodeId::none;
-        sim::Subject about = sim::Subject::none;  ///< Of the request it waits for.
+        /// The subject of the client's current request.
+        sim::Subject about = sim::Subject::none;
     };
 
     sim::World& world() { return world_; }
@@ -117,9 +120,9 @@ protected:
             make_room_for(number);
         return sessions_[number];
     }
-    /// Records what somebody should know of it.
+    /// Records the steps for a database event, such as a commit.
     virtual void report(const database::Event& event) = 0;
-    /// A field as tables show it.
+    /// Formats a column value for the state tables of a report.
     virtual std::string cell_text(std::size_t table, std::size_t column,
                                   const database::Value& value) const = 0;
     void report_rollback(const database::RolledBack& event);
@@ -130,13 +133,14 @@ private:
         std::vector<database::Statement> statements;
         database::Result result = {};
 
-        /// Takes the result of the next statement, and says whether the batch is complete.
+        /// Adds the result of the next statement, and returns whether the batch is complete.
         bool add(const database::Result& next);
     };
 
     [[gnu::noinline]] void start_batch(database::SessionId id,
                                        std::vector<database::Statement>& statements);
-    /// Returns whether it is complete. If not, one of its statements waits for a lock.
+    /// Executes the remaining statements, and returns whether the batch is complete. If it is not,
+    /// a statement is waiting for a lock.
     bool continue_batch(database::SessionId id, Batch& batch);
     void send_reply(database::SessionId id, database::Result&& result);
     void submit_for_stranger(const database::Statement& statement);
@@ -152,10 +156,12 @@ private:
     sim::World& world_;
     Replica replica_;
     sim::NodeId node_ = sim::NodeId::none;
-    bool may_have_deadline_ = false;  // There was one, or somebody has waited since.
+    /// Whether the server had a deadline at the last check, or a statement has begun to wait since.
+    /// If not, `on_request` need not set the timer.
+    bool may_have_deadline_ = false;
     std::uint64_t changes_ = 0;
     Witness* witness_ = nullptr;
-    std::uint32_t lock_holders_ = 0;  // Orders that last.
+    std::uint32_t lock_holders_ = 0;  // The number of active `hold_locks` admin commands.
     std::uint32_t takers_ = 0;
     database::Server server_;
     database::Output out_;

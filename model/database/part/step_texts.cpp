@@ -1,4 +1,5 @@
-// How the steps of PostgreSQL read. What a committed row means is for its system to say.
+// The texts that reports show for PostgreSQL's steps. Commits are not here: the simulated system
+// that owns the tables describes those.
 
 #include <fmt/format.h>
 

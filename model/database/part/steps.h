@@ -4,18 +4,18 @@
 
 #include "model/actor_steps.h"
 
-/// The steps of PostgreSQL. Their actor is the client that caused them.
+/// The steps that PostgreSQL records in a trial. A step's actor is the client that caused it.
 namespace redeliver::model {
 
-/// A transaction was rolled back, whether or not it had changed anything. Subject: what it was
-/// about, if known.
+/// A transaction was rolled back, whether or not it had changed anything. The step's subject is
+/// that of the client's last request, if known.
 struct RolledBack {
     using Timeless = void;
     static constexpr StepKind kind = first_kind + 8;
     std::uint32_t reason;  ///< model::database::RolledBack::Reason
 };
 
-/// The database ended a statement with an error. Subject: what the statement was about.
+/// A statement failed with an error. The step's subject is that of the client's request.
 struct StatementFailed {
     using Timeless = void;
     static constexpr StepKind kind = first_kind + 28;

@@ -1,4 +1,4 @@
-// The tables of PostgreSQL, with what is not committed yet and who waits for whom.
+// Shows PostgreSQL's state in reports: the rows of each table, uncommitted changes, and lock waits.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

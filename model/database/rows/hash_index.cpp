@@ -10,7 +10,8 @@ namespace redeliver::model::database {
 
 namespace {
 
-// Allocators have four sizes to each power of two: to ask for less than one is to waste the rest.
+// Rounds a size up to the allocator's next size class. Allocators have four classes per power of
+// two, and a smaller request would waste the rest of the block.
 std::size_t allocated_for(std::size_t bytes) {
     const std::size_t step = std::max<std::size_t>(16, std::bit_floor(bytes) / 4);
     return (bytes + step - 1) / step * step;
@@ -83,7 +84,8 @@ void HashIndex::put(Entry entry) {
         if (entry.row != no_row) put(entry);
 }
 
-// Moves later entries of the run forward, so that no probe stops at the gap before its entry.
+// Backward-shift deletion for linear probing: moves later entries into the freed slot, so that no
+// lookup stops at an empty slot before it reaches its entry.
 void HashIndex::close_gap(std::uint32_t gap) {
     for (std::uint32_t place = (gap + 1) & mask(); entries_[place].row != no_row;
          place = (place + 1) & mask()) {

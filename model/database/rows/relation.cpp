@@ -31,7 +31,7 @@ Relation::~Relation() {
 RowId Relation::locate(RowId guess, std::uint64_t birth) const {
     sim::ensure(birth != 0, "every row has a birth");
     if (rows_[guess].birth == birth) return guess;
-    StableArray<Row>::Reader rows(rows_);  // It leaves packed what is packed.
+    StableArray<Row>::Reader rows(rows_);  // A Reader scans without decompressing whole pages.
     for (RowId row = 0; row < places(); ++row)
         if (rows[row].birth == birth) return row;
     return no_row;
@@ -77,9 +77,10 @@ bool Relation::same_key(const Key& key, const Value* left, const Value* right) {
     });
 }
 
-// PostgreSQL looks at all versions of a row with a "dirty" snapshot: one that an open transaction
-// has made, or superseded by a new version, leaves the question open until that transaction ends. A
-// mere row lock does not. Source: HeapTupleSatisfiesDirty in access/heap/heapam_visibility.c.
+// Checks one row for a unique violation. Like PostgreSQL, this looks at all versions of the row (a
+// "dirty" snapshot). If an open transaction has created or superseded a matching version, the
+// conflict is undecided until that transaction ends. A row lock alone does not make it undecided.
+// Source: HeapTupleSatisfiesDirty in access/heap/heapam_visibility.c.
 Relation::Conflict Relation::judge(const Key& key, RowId row_id, const Value* values,
                                    Holder viewer) const {
     const Row& row = rows_[row_id];

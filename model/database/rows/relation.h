@@ -15,41 +15,53 @@
 
 namespace redeliver::model::database {
 
-/// Who changes or locks rows: an open transaction, named by its session's slot plus one.
+/// Identifies an open transaction that changes or locks rows: its session's slot number plus one.
 using Holder = std::uint32_t;
 inline constexpr Holder nobody = 0;
 
 /// The rows of one table with their keys and indexes: what PostgreSQL calls a relation.
 ///
+/// A "place" is a slot in the row array. An "image" is one version of a row's values. A "key" is a
+/// unique index, and a "plain index" is a non-unique, ordered one.
+///
 /// Invariants:
-/// 1. A row is held by one transaction at most, and only its holder has changed it.
-/// 2. Everybody else sees the committed values, which lie in place until the holder commits.
-/// 3. Each key has an entry for every image of a row, superseded ones too, until the holder ends:
-///    to others its outcome is open for all of them. (An insert enters its keys one by one.)
-/// 4. What a call has removed or replaced keeps its values until `reclaim`, so that events may
-///    refer to it.
-/// 5. Plain indexes have an entry for every image too, but only of the first `indexed_` places.
-///    Most rows change while they are new, and most indexes are seldom read: so a row is entered
-///    when somebody asks, or else before it is old enough to be packed.
+/// 1. At most one transaction holds (has locked) a row. Only this holder has uncommitted changes to
+///    the row.
+/// 2. Other transactions see the committed values, which stay in the row's place until the holder
+///    commits.
+/// 3. Until the holder ends, each key has an entry for every image of the row, even superseded
+///    ones, because other transactions must wait on a conflict with any of them. (An insert adds
+///    its key entries one by one.)
+/// 4. Removed or replaced values stay readable until `reclaim`, so that events may point to them.
+/// 5. Plain indexes also have an entry for every image, but only for the first `indexed_` places.
+///    Most rows change while they are new, and most indexes are seldom read. So a row is indexed
+///    lazily: when a query needs the index, or else before the row is old enough to be packed.
 class Relation {
 public:
     enum class Change : std::uint8_t { none, written, removed };
 
     struct Row {
-        std::uint64_t birth = 0;      ///< Unique and growing among a table's rows; 0 while unused.
-        std::uint64_t rewritten = 0;  ///< Its stamp; may be 0 for its birth, which packs best.
+        /// A row number that is unique in the table and grows with each insert. 0 in an unused
+        /// place.
+        std::uint64_t birth = 0;
+        /// The stamp of the last update. It may be 0 if that equals `birth`, because zeros compress
+        /// best.
+        std::uint64_t rewritten = 0;
         Holder holder = nobody;
         std::uint32_t pending = 0;  ///< The holder's newest image.
-        std::uint32_t queue = 0;    ///< Of sessions that wait for the row; 0 is none.
-        bool committed = false;     ///< Are the values in place there for everybody?
+        /// The queue of sessions that wait for the row's lock, or 0 if there is none.
+        std::uint32_t queue = 0;
+        bool committed = false;  ///< Whether the values in the row's place are committed.
         Change change = Change::none;
 
-        /// When the values in place were written; orders a plain scan.
+        /// The logical time at which the values in place were written. A table scan returns rows in
+        /// this order.
         std::uint64_t stamp() const { return std::max(birth, rewritten); }
     };
 
     struct Conflict {
-        /// `undecided` until the row's holder ends.
+        /// A conflict is `undecided` if it depends on whether the row's holder commits or rolls
+        /// back.
         enum class Kind : std::uint8_t { none, undecided, certain };
         Kind kind = Kind::none;
         RowId row = no_row;
@@ -63,103 +75,112 @@ public:
     std::uint32_t places() const { return rows_.size(); }
     Row& row(RowId row) { return rows_[row]; }
     const Row& row(RowId row) const { return rows_[row]; }
-    /// They may lack rows until `complete_indexes`.
+    /// The plain indexes. They may lack the newest rows until you call `complete_indexes`.
     const std::vector<OrderedIndex>& indexes() const { return indexes_; }
     void complete_indexes() { index_up_to(places()); }
 
-    /// The values in place: of the committed row, or of one being inserted.
+    /// The values in the row's place: the committed ones, or those of a row that is being inserted.
     const Value* values(RowId row) const { return values_of(rows_[row]); }
     RowView view(const Value* values) const { return {values, width_}; }
 
-    /// What a transaction sees of a row, or nullptr.
+    /// Returns the version of the row that the transaction `viewer` sees, or nullptr if it sees
+    /// none.
     const Value* visible(RowId row, Holder viewer) const { return visible(rows_[row], viewer); }
     const Value* visible(const Row& row, Holder viewer) const {
         const bool changed_by_viewer = row.holder == viewer && row.change != Change::none;
         if (!changed_by_viewer) return row.committed ? values_of(row) : nullptr;
         return row.change == Change::removed ? nullptr : image(row, row.pending);
     }
-    /// When that was written.
+    /// Returns the stamp of the version that `visible` returns.
     std::uint64_t visible_stamp(const Row& row, Holder viewer) const {
         const bool rewritten =
             row.holder == viewer && row.change == Change::written && row.pending != in_place;
         return rewritten ? images_[row.pending].stamp : row.stamp();
     }
 
-    /// The rows that may have a key, by the `index_hash` of its values, one after the other.
+    /// Returns an iterator over the candidate rows for a key lookup. `hash` is the `index_hash` of
+    /// the key's values.
     HashIndex::Probe probe(KeyId key, std::uint32_t hash) const {
         return keys_[index(key)].rows.probe(hash);
     }
 
-    /// Whether another row than `except` has the values' key, or may have it.
+    /// Looks for a unique violation: a row other than `except` that has the same values in this
+    /// key, or may have them once its holder ends.
     Conflict find_conflict(KeyId key, const Value* values, Holder viewer, RowId except) const;
 
     struct Draft {
         RowId row;
-        Value* values;  ///< To be `set`.
+        Value* values;  ///< Fill these in with `set`.
     };
-    /// A place for a row that nobody sees yet.
+    /// Allocates a place for a new row, which no transaction sees yet.
     Draft draft(Holder holder);
-    /// The one way to write to a draft or a new image.
+    /// Writes a field of a draft or a new image. Never assign directly: the relation must know
+    /// whether it has large values, which own memory.
     void set(Value& field, const Value& value) {
         if (value.is_large()) [[unlikely]]
             has_large_values_ = true;
         field = value;
     }
-    /// Makes it visible to its holder, and to the plain indexes (5), but not to the keys.
+    /// Makes a draft visible to its holder and to the plain indexes (see invariant 5). It is not
+    /// added to the keys.
     void publish(RowId row);
-    /// Drops it, unpublished.
+    /// Drops a draft that was not published.
     void discard(RowId row);
 
-    /// Gives the holder a new image of the row, a copy of what it sees, to be changed in the
-    /// columns of `touched` (a bit each).
+    /// Starts an update: returns a new image of the row, copied from the version that its holder
+    /// sees. `touched` is a bit mask of the columns that the caller may change.
     Value* rewrite(RowId row, std::uint64_t touched);
-    /// Enters the newest image in the plain indexes, if they have its place (5).
+    /// Adds the row's newest image to the plain indexes, unless they do not cover the row yet (see
+    /// invariant 5).
     void enter_indexes(RowId row) {
         if (row < indexed_) enter_newest(row);
     }
-    /// Enters the values in place in all keys, none of which they conflict with.
+    /// Adds the values in the row's place to all keys. They must not conflict with any other row.
     void enter_keys(RowId row);
-    /// Enters a draft in all keys if it is plain from their hashes that none conflicts, else in
-    /// none; whether it did.
+    /// The fast path of an insert. If no key has an entry with the draft's hash, adds the draft to
+    /// all keys and returns true. If one has, changes nothing and returns false.
     bool enter_keys_if_new(const Draft& draft);
-    /// Enters the newest image in one key, which it must not conflict with.
+    /// Adds the row's newest image to one key. The image must not conflict with any other row.
     void enter_key(RowId row, KeyId key);
-    /// Whether the newest image, if not the first, differs in a key from the one before it.
+    /// Whether the newest image needs a new entry in this key: it is the row's first image, or its
+    /// key values differ from those of the previous image.
     bool newest_needs_key(RowId row, KeyId key) const;
-    /// Has the holder remove the row.
+    /// Marks the row as deleted by its holder.
     void remove(RowId row);
 
-    /// What a commit made of one row. No values before: inserted; none after: deleted.
+    /// The effect of a commit on one row. `before` is null for an insert, and `after` for a delete.
     struct Outcome {
         const Value* before = nullptr;
         const Value* after = nullptr;
         std::uint64_t stamp_before = 0;
         std::uint64_t birth = 0;
     };
-    /// Makes the holder's changes everybody's and lets go of the row.
+    /// Makes the holder's changes visible to all transactions, and unlocks the row.
     Outcome commit(RowId row);
-    /// Undoes the holder's changes and lets go of the row.
+    /// Undoes the holder's changes and unlocks the row.
     void roll_back(RowId row);
 
-    /// Where the row of that birth is, if anywhere; `guess` is where it probably is.
+    /// Finds the row with this `birth` number, or returns `no_row`. The place `guess` is tried
+    /// first.
     RowId locate(RowId guess, std::uint64_t birth) const;
 
-    /// Puts a committed row there as it once was, for the undoing of a lost commit.
+    /// Brings back a deleted row with its old values. Used when a crash or failover loses the
+    /// commit.
     RowId restore(RowView values, std::uint64_t birth, std::uint64_t stamp);
-    /// Gives a committed row that nobody holds other values.
+    /// Undoes a lost update: gives a committed, unlocked row its old values.
     void revert(RowId row, RowView values, std::uint64_t stamp);
-    /// Takes away a committed row that nobody holds.
+    /// Undoes a lost insert: removes a committed, unlocked row.
     void forget(RowId row);
 
-    /// A copy of the values that stays until `reclaim`.
+    /// Returns a copy of a row's values that stays valid until `reclaim`.
     [[gnu::noinline]] const Value* keep_copy(const Value* values);
-    /// Uses again what was removed or replaced before this call, and packs old rows.
+    /// Frees the removed rows and replaced images for reuse, and packs (compresses) old rows.
     void reclaim() {
         if (is_untidy_) tidy();
         rows_.pack_old();
     }
 
-    /// Shows the values of each committed row, for the time of the call.
+    /// Calls `visit` with the values of each committed row. They are valid only during that call.
     template <typename Visit>
     void for_each_committed(Visit visit) const {
         StableArray<Row>::Reader rows(rows_);
@@ -177,7 +198,8 @@ private:
     };
     struct Image {
         std::uint64_t stamp = 0;
-        std::uint64_t touched = 0;  // Columns in which it may differ from the older one.
+        // A bit mask of the columns that may differ from the older image.
+        std::uint64_t touched = 0;
         std::uint32_t older = 0;
     };
     using Images = boost::container::small_vector<const Value*, 4>;
@@ -186,7 +208,8 @@ private:
     static constexpr std::uint32_t in_place = no_image - 1;
     static constexpr std::uint64_t every_column = ~std::uint64_t{0};
 
-    /// Plain indexes catch up by so many rows once they lack twice as many.
+    /// Once the plain indexes lack twice this many rows, `reclaim` indexes all but the newest
+    /// `index_batch` rows.
     static constexpr std::uint32_t index_batch = 256;
 
     template <typename Head>
@@ -200,7 +223,8 @@ private:
     const Value* image(const Row& row, std::uint32_t image) const {
         return image == in_place ? values_of(row) : values_of(images_[image]);
     }
-    /// Nothing if a value is null, for then no key has them.
+    /// Hashes the key's columns. Returns nothing if one is null, because such rows are not in the
+    /// key.
     static std::optional<std::uint32_t> hash_key(const Key& key, const Value* values);
 
     std::pair<RowId, Row&> take_place();
@@ -225,15 +249,18 @@ private:
     const Table& table_;
     std::size_t width_;
     std::uint64_t next_stamp_ = 1;
-    bool is_untidy_ = false;         // Something is retired, or the plain indexes lack much.
-    bool has_large_values_ = false;  // Or has had. Until then, values are mere bytes.
+    /// Whether `tidy` has work: rows or images to free, or many rows to index.
+    bool is_untidy_ = false;
+    /// Whether a large value, which owns memory, was ever stored. Until then, values can be copied
+    /// with memcpy and need no destructor.
+    bool has_large_values_ = false;
     RowId indexed_ = 0;
     StableArray<Row> rows_;
     StableArray<Image> images_;
     std::vector<Key> keys_;
     std::vector<OrderedIndex> indexes_;
-    std::uint64_t key_columns_ = 0;    // Of any key.
-    std::uint64_t index_columns_ = 0;  // Of any plain index.
+    std::uint64_t key_columns_ = 0;    // A bit mask of the columns that are in any key.
+    std::uint64_t index_columns_ = 0;  // A bit mask of the columns that are in any plain index.
     std::vector<RowId> free_places_;
     std::vector<RowId> retired_places_;
     std::vector<std::uint32_t> free_images_;

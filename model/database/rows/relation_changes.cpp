@@ -128,7 +128,7 @@ Relation::Outcome Relation::commit(RowId row_id) {
     return {.after = values_of(row), .birth = row.birth};
 }
 
-// Of a row that was not merely inserted.
+// The slow path of `commit`, for a row that was updated or deleted.
 [[gnu::flatten]] Relation::Outcome Relation::commit_images(RowId row_id, Row& row) {
     Value* const values = values_of(row);
     Outcome outcome{.birth = row.birth};
@@ -198,7 +198,8 @@ const Value* Relation::keep_copy(const Value* values) {
     return values_of(copy);
 }
 
-// From what is or was a row of this relation.
+// `from` must be a current or former row of this relation, or `has_large_values_` could be wrong
+// for it.
 void Relation::copy_values(const Value* from, Value* to) const {
     if (has_large_values_)
         std::copy_n(from, width_, to);
@@ -247,7 +248,7 @@ std::uint64_t Relation::touched_columns(const Row& row) const {
     return touched;
 }
 
-// Takes every image but the survivor's out of the keys and indexes.
+// Removes all images of the row except `survivor` from the keys and indexes.
 void Relation::leave_superseded(RowId row_id, const Value* survivor) {
     const Row& row = rows_[row_id];
     const std::uint64_t touched = touched_columns(row);

@@ -39,7 +39,8 @@ constexpr std::uint64_t hash_of_head(SqlState state, Tag tag, std::uint64_t viol
     return mix(mix(mix(how) ^ affected) ^ rows);
 }
 
-// Of what went well, by tag, by whether a row was affected, and by whether one came back.
+// Precomputed `hash_of_head` values for the common successful results. The indexes are the command
+// tag, the number of affected rows (0 or 1), and the number of returned rows (0 or 1).
 constexpr auto usual_heads = [] {
     constexpr std::size_t tags = static_cast<std::size_t>(Tag::remove) + 1;
     std::array<std::array<std::array<std::uint64_t, 2>, 2>, tags> heads{};

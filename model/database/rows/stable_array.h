@@ -12,9 +12,9 @@
 
 namespace redeliver::model::database {
 
-/// An array that grows at its end and moves nothing until `pack_old`, so that views stay valid.
-/// Each place holds a head and after it `width` values. They are moved as bytes, so none points at
-/// itself.
+/// An append-only array whose elements do not move until `pack_old`, so that views stay valid. Each
+/// element ("place") is a Head followed by `width` values. Packing moves elements as raw bytes, so
+/// they must not point into themselves.
 template <typename Head>
 class StableArray {
     static_assert(sizeof(Head) % alignof(Value) == 0);
@@ -29,17 +29,18 @@ public:
     const Head& operator[](std::uint32_t place) const {
         return *static_cast<const Head*>(places_[place]);
     }
-    /// Of a head where it lies.
+    /// Returns the values that follow a head. `head` must be a reference into the array, not a
+    /// copy.
     static Value* values_of(Head& head) { return reinterpret_cast<Value*>(&head + 1); }
     static const Value* values_of(const Head& head) {
         return reinterpret_cast<const Value*>(&head + 1);
     }
 
-    /// For whoever goes through all places once: it leaves packed what is packed.
+    /// Reads elements without unpacking their pages. Use it for a single scan over the whole array.
     class Reader {
     public:
         explicit Reader(const StableArray& array) : array_(array), room_(array.place_bytes()) {}
-        /// Valid until the next one is read.
+        /// The result is valid until the next element is read.
         const Head& operator[](std::uint32_t place) {
             return *static_cast<const Head*>(array_.places_.peek(place, room_.data()));
         }
@@ -51,7 +52,7 @@ public:
 
     std::uint32_t size() const { return static_cast<std::uint32_t>(places_.size()); }
 
-    /// Adds one place of a default head and nulls.
+    /// Appends an element with a default-constructed head and null values.
     Head& grow() {
         sim::ensure(size() < max_size, "an array has fewer than 2^31 places");
         Head& head = *new (places_.grow()) Head();
@@ -59,8 +60,8 @@ public:
         return head;
     }
 
-    /// The last thing to do if any value is large. It is left to the owner, who mostly knows that
-    /// none is.
+    /// Runs the destructors of all values. The owner must call this last if any value is large
+    /// (owns memory). It is not automatic, because the owner usually knows that no value is.
     void destroy_values() {
         Reader reader(*this);
         for (std::uint32_t place = 0; place < size(); ++place)

@@ -28,7 +28,8 @@ void Prepared::find_parameters(TableId table, Conditions& where) {
         note_if_parameter(table, index(condition.column), condition.value);
 }
 
-// Until something is bound, any constant of the column's type stands in its place.
+// If the term is a parameter, replaces it with a placeholder constant of the column's type, and
+// remembers the constant's address for `bind`.
 void Prepared::note_if_parameter(TableId table, std::size_t column, Term& term) {
     if (term.source != Term::Source::parameter) return;
     sim::ensure(index(table) < schema_.tables.size() &&

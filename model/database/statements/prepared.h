@@ -12,18 +12,20 @@
 
 namespace redeliver::model::database {
 
-/// A statement that is checked and planned once, and sent many times with other values for its
-/// `parameter`s. It does just what the statement would do that had these values as constants.
+/// A prepared statement: it is checked and planned once, and executed many times with different
+/// parameter values. It behaves exactly like the statement with those values as constants.
 class Prepared {
 public:
     static constexpr std::size_t max_parameters = 4;
 
-    /// For the server that has this very schema. Parameters count from 1, and each occurs once.
+    /// `schema` must be the server's own Schema object. Parameters are numbered from 1, and each
+    /// must occur once.
     Prepared(const Schema& schema, Statement statement);
     Prepared(const Prepared&) = delete;
     Prepared& operator=(const Prepared&) = delete;
 
-    /// A value for each parameter, of the type of its column and not null: else a harness error.
+    /// Sets the parameters. Each value must be non-null and have its column's type, or the trial
+    /// stops with a harness error.
     void bind(std::span<const Value> values) {
         sim::ensure(values.size() == count_, "a value is bound to each parameter");
         for (std::size_t place = 0; place < values.size(); ++place) {
@@ -35,7 +37,7 @@ public:
     }
 
     const Schema& schema() const { return schema_; }
-    /// With the values that were bound last.
+    /// Returns the statement with the values that were bound last.
     const Statement& statement() const { return statement_; }
     const QueryPlan& plan() const { return plan_; }
 
@@ -46,7 +48,8 @@ private:
     const Schema& schema_;
     Statement statement_;
     QueryPlan plan_;
-    std::array<Value*, max_parameters> parameters_{};  // Constants of `statement_`.
+    /// Pointers to the constants in `statement_` that `bind` overwrites.
+    std::array<Value*, max_parameters> parameters_{};
     std::size_t count_ = 0;
 };
 

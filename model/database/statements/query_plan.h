@@ -9,24 +9,27 @@
 
 namespace redeliver::model::database {
 
-/// What can be told of a statement without looking at any row. Of its constants it depends only on
-/// which are null.
+/// What is known about a statement without reading any row. The plan depends on which constants are
+/// null, but not on their other values.
 struct QueryPlan {
-    /// The first unique key all of whose columns are fixed to constants by `eq`.
+    /// The first unique key for which the WHERE clause has `column = constant` on every column.
     struct Lookup {
         KeyId key{};
         std::uint8_t columns = 0;
-        std::array<std::uint32_t, max_key_columns> conditions = {};  ///< Which fixes each.
+        /// For each column of the key, the index of its condition in the WHERE clause.
+        std::array<std::uint32_t, max_key_columns> conditions = {};
     };
     std::optional<Lookup> lookup = {};
 
-    std::uint64_t touched = 0;  ///< The columns that an update sets, a bit each.
+    std::uint64_t touched = 0;  ///< A bit mask of the columns that an UPDATE sets.
     bool touches_a_key = false;
     bool adds_to_a_column = false;
-    bool nulls_a_required_column = false;  ///< Of an insert too.
+    /// An INSERT or UPDATE puts null in a NOT NULL column.
+    bool nulls_a_required_column = false;
 };
 
-/// A statement that does not fit the schema is a harness error: see statement_check.h.
+/// Checks and plans a statement. One that does not fit the schema stops the trial with a harness
+/// error: see statement_check.h.
 QueryPlan plan_of(const Schema& schema, const Statement& statement);
 
 }  // namespace redeliver::model::database

@@ -3,7 +3,8 @@
 namespace redeliver::model::database {
 
 Statement::Statement(const Statement& other) = default;
-// A vector that is moved takes over what it holds, or has room for it.
+// The moves cannot throw: a small_vector either takes over the other's heap buffer, or has inline
+// room for its elements.
 Statement::Statement(Statement&& other) noexcept = default;  // NOLINT(bugprone-exception-escape)
 Statement& Statement::operator=(const Statement& other) = default;
 Statement& Statement::operator=(  // NOLINT(bugprone-exception-escape)
