@@ -55,7 +55,7 @@ void BlockedReads::take_place(Reader& reader, const std::string& key) {
         queue->key = kept_key;
         if (of_group != nullptr) queue->group = of_group->group;
     }
-    // A key named twice queues once, as in blockForKeys().
+    // A read that names a key twice is queued only once, as in Redis's blockForKeys().
     for (const Place& taken : reader.places)
         if (taken.queue == queue) return;
     Place& place = reader.places.emplace_back();
@@ -79,7 +79,8 @@ void BlockedReads::release(Queue& queue) {
 }
 
 BlockedReads::Reader& BlockedReads::add_reader(SessionId session) {
-    if (++known_ > readers_.size()) {  // Readers stay where they are, and move to other lists.
+    // Rehash into twice as many buckets. Splicing keeps each Reader at its address.
+    if (++known_ > readers_.size()) {
         std::vector<std::forward_list<Reader>> old(2 * readers_.size());
         old.swap(readers_);
         for (auto& bucket : old) {
@@ -122,7 +123,7 @@ std::vector<const BlockedRead*> BlockedReads::by_arrival() const {
 }
 
 [[gnu::flatten]] BlockedReads::Queue* BlockedReads::queue_of(std::string_view key) {
-    // Mostly one key is waited for.
+    // Usually all reads wait for the same key, so try the first queue before searching.
     auto found = queues_.begin();
     if (found != queues_.end() && !sim::same_text(found->first, key)) found = queues_.find(key);
     return found != queues_.end() ? &found->second : nullptr;

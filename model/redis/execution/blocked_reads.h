@@ -20,23 +20,24 @@
 
 namespace redeliver::model::redis {
 
-/// A read that found nothing, and waits.
+/// An XREAD or XREADGROUP with BLOCK that found no entries and is waiting for some.
 struct BlockedRead {
     SessionId session{};
     /// XREADGROUP, or XREAD with its positions resolved: `$` no longer occurs.
     SharedCommand command;
-    /// None waits for ever.
+    /// When the read times out. Without a deadline, it waits forever.
     std::optional<sim::WallTime> deadline;
-    /// Order of arrival: who ends first when deadlines are equal. This is the one order that is not
-    /// modelled: the real server ends reads of one deadline in the order of the addresses that its
-    /// allocator gave their connections (encodeTimeoutKey in redis/src/timeout.c).
+    /// The read's sequence number by arrival. Reads with equal deadlines time out in this order.
+    /// This is the only ordering in which the model differs from the real server, which uses the
+    /// memory addresses of the connections (encodeTimeoutKey in redis/src/timeout.c).
     std::uint64_t number = 0;
 };
 
-/// Who waits for which stream, first come first served, and which streams have had news.
+/// The blocked reads, in one FIFO queue per stream key, and the keys that have changed
+/// ("signalled").
 ///
-/// A worker waits with the same read over and over. So a session's last read stays, with the way to
-/// its queues, until the session waits with another one or is forgotten.
+/// A worker usually blocks with the same read again and again. So a session's last read and its
+/// pointers to the queues are cached until the session blocks with a different read or disconnects.
 class BlockedReads {
     using Link = boost::intrusive::list_base_hook<
         boost::intrusive::link_mode<boost::intrusive::normal_link>>;
@@ -45,20 +46,22 @@ class BlockedReads {
 
 public:
     struct Queue;
-    /// Of one read in one queue.
+    /// The entry of one read in the queue of one key.
     struct Place : Link {
         BlockedRead* read = nullptr;
         Queue* queue = nullptr;
         bool is_stranger = false;
     };
-    /// Of one key.
+    /// The reads that wait for one key.
     struct Queue {
         std::string_view key;
         List<Place> waiting;
-        /// Mostly all read for the group of the first who came. Strangers do not, waiting or not.
+        /// The consumer group of the first read that used this queue. Most reads are for that
+        /// group. `strangers` counts the XREADs and the reads of other groups, including cached
+        /// ones that are not waiting.
         std::string group;
         std::size_t strangers = 0;
-        /// Who knows the way to it: places, and a signal.
+        /// A reference count: one for each Place that points here, plus one while signalled.
         std::size_t users = 0;
         bool is_signalled = false;
     };
@@ -70,32 +73,33 @@ public:
     bool empty() const { return size_ == 0; }
     std::size_t size() const { return size_; }
 
-    /// Joins the tail of the queue of each of its keys.
+    /// Blocks the session: adds its read to the end of the queue of each key that it reads.
     void add(SessionId session, const SharedCommand& command,
              std::optional<sim::WallTime> deadline);
-    /// The same with a read that was removed, and its deadline.
+    /// Blocks a read again after `remove`. It keeps its deadline.
     void add_again(BlockedRead& read);
-    /// Leaves every queue; it must be waiting.
+    /// Removes a read from all its queues. The read must be waiting.
     void remove(BlockedRead& read);
-    /// The session is gone, whether it waited or not.
+    /// Drops all state of a closed session, whether or not it was waiting.
     void forget(SessionId session);
-    /// All sessions are.
+    /// Drops the state of all sessions.
     void clear();
 
-    /// Null unless it waits.
+    /// Returns the session's blocked read, or null if the session is not blocked.
     BlockedRead* find(SessionId session) {
         Reader* const reader = reader_of(session);
         return reader != nullptr && reader->waits ? reader : nullptr;
     }
-    /// With which the session waits or waited last; null if it never did.
+    /// Returns the session's current or last blocked command, or null if it has never blocked.
     const SharedCommand* last_command_of(SessionId session) {
         const Reader* const reader = reader_of(session);
         return reader != nullptr ? &reader->command : nullptr;
     }
-    /// All of them, first come first.
+    /// Returns all waiting reads, oldest first.
     std::vector<const BlockedRead*> by_arrival() const;
 
-    /// Something happened to `key` that may concern those who wait; kept once until served.
+    /// Marks `key` as changed, so that the reads that wait for it get served. Further signals for
+    /// the key are ignored until then.
     void signal(std::string_view key);
     bool has_signalled() const { return !signalled_.empty(); }
     /// Calls `serve` with the queue of the key that was signalled first.
@@ -108,13 +112,13 @@ public:
         release(queue);
     }
 
-    /// When the first gives up; the end of time if nobody ever does.
+    /// Returns the earliest deadline of a waiting read, or the maximum time if none has a deadline.
     sim::WallTime next_timeout() const {
         return by_deadline_.empty() ? sim::WallTime::max() : by_deadline_.front().gives_up_at;
     }
-    /// Who that is.
+    /// Returns the read with the earliest deadline. There must be one.
     BlockedRead& next_to_time_out() { return by_deadline_.front(); }
-    /// Null if the time of none is up, or that of several.
+    /// Returns the read whose deadline has passed, if there is exactly one. Returns null otherwise.
     BlockedRead* only_one_due(sim::WallTime now) {
         auto next = by_deadline_.begin();
         if (next == by_deadline_.end() || next->gives_up_at > now) return nullptr;
@@ -145,8 +149,9 @@ private:
     void release(Queue& queue);
     void enqueue(Reader& reader);
 
-    std::vector<std::forward_list<Reader>> readers_{32};  // By session; a power of two of them.
-    std::size_t known_ = 0;                               // Readers in all of these.
+    /// A hash table of readers by session. The number of buckets is a power of two.
+    std::vector<std::forward_list<Reader>> readers_{32};
+    std::size_t known_ = 0;  // The number of readers in `readers_`.
     std::map<std::string, Queue, std::less<>> queues_;
     List<Reader> by_deadline_;
     std::vector<Queue*> signalled_;

@@ -1,4 +1,4 @@
-// Counters and hashes, and what reads lists and sets.
+// Executes the commands for counters and hashes, and those that read or remove from lists and sets.
 
 #include <algorithm>
 #include <charconv>
@@ -9,7 +9,7 @@
 namespace redeliver::model::redis {
 namespace {
 
-/// A number in the one way the server writes it.
+/// Parses an integer, but only in its canonical form: `+1` and `01` are rejected, as in Redis.
 /// Source: string2ll in redis/src/util.c.
 std::optional<std::int64_t> number_in(std::string_view text) {
     std::int64_t number = 0;
@@ -19,7 +19,7 @@ std::optional<std::int64_t> number_in(std::string_view text) {
     return number;
 }
 
-/// The new value, or why there is none.
+/// Adds `by` to a stored counter, which is 0 if `before` is null. Returns the sum or the error.
 std::variant<std::int64_t, Refused> counted(const std::string* before, std::int64_t by,
                                             std::string_view not_a_number) {
     const auto number = before ? number_in(*before) : 0;
@@ -135,8 +135,7 @@ Reply execute(Call& call, const Hincrby& command) {
     return std::get<std::int64_t>(sum);
 }
 
-/// The real server answers in an order that differs from start to start; here it is that of the
-/// bytes.
+/// Returns the members sorted by their bytes. A real server's order changes with each restart.
 Reply execute(Call& call, const Smembers& command) {
     const auto [set, is_other_type] = find_held<StringSet>(call, command.key);
     if (is_other_type) return Refused{Refusal::wrong_type};

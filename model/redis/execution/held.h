@@ -7,7 +7,7 @@
 
 namespace redeliver::model::redis {
 
-/// A value of the type asked for, or why there is none.
+/// The result of a typed key lookup. `held` is null if the key is missing or has another type.
 template <typename Type>
 struct Found {
     Type* held = nullptr;
@@ -22,7 +22,7 @@ Found<Type> find_held(Call& call, const std::string& key) {
     return {.held = held, .is_other_type = held == nullptr};
 }
 
-/// Adds an empty one under an unused key.
+/// Creates an empty value of this type. The key must not exist yet.
 template <typename Type>
 Type& create_held(Call& call, const std::string& key) {
     Value value;

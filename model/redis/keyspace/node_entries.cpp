@@ -6,7 +6,7 @@
 namespace redeliver::model::redis {
 namespace {
 
-/// A row is this, and then each field and value behind its length.
+/// The start of a packed row. Each field and value follows it, prefixed with its length.
 struct EntryHead {
     EntryId id;
     std::uint64_t label = 0;
@@ -16,7 +16,8 @@ struct EntryHead {
 using Length = std::uint32_t;
 constexpr std::size_t largest_packed_row = 512;
 
-/// With room to spare, so that one digit more does not move what follows out of its columns.
+/// The bytes that a text takes in a row, padded to a multiple of 16. With the padding, a text that
+/// is one digit longer seldom shifts the rest of the row, so rows stay aligned and compress well.
 std::size_t room_for(std::string_view text) {
     return (sizeof(Length) + text.size() + 15) / 16 * 16;
 }

@@ -8,14 +8,15 @@
 
 namespace redeliver::model::redis {
 
-/// The live entries of one node of a stream. They can be packed until somebody comes back to them.
+/// The undeleted entries of one node (block) of a stream. They can be packed (compressed) to save
+/// memory, and are unpacked on the next access.
 class NodeEntries {
 public:
     std::size_t size() const { return packed_.empty() ? open_.size() : packed_.rows(); }
     bool empty() const { return size() == 0; }
     bool is_packed() const { return !packed_.empty(); }
 
-    /// They stay there until `pack`.
+    /// Returns the entries, and unpacks them first if needed. They stay valid until `pack`.
     const std::vector<Entry>& open() const {
         if (!packed_.empty()) [[unlikely]]
             unpack();
@@ -24,16 +25,18 @@ public:
     std::vector<Entry>& open() {
         return const_cast<std::vector<Entry>&>(std::as_const(*this).open());
     }
-    /// Leaves them packed if they are.
+    /// Returns a copy of the entries. A packed node stays packed.
     std::vector<Entry> copy() const;
 
-    /// Large entries are left as they are: they have little in common.
+    /// Compresses the entries, unless one is large. Large entries have too little in common to
+    /// compress well.
     void pack() const;
 
 private:
     [[gnu::noinline]] void unpack() const;
 
-    mutable std::vector<Entry> open_;  // One of these two.
+    /// The entries are either in `open_` or in `packed_`, never in both.
+    mutable std::vector<Entry> open_;
     mutable sim::PackedPage packed_;
 };
 

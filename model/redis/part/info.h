@@ -10,7 +10,7 @@ namespace redeliver::model {
 inline constexpr std::string_view redis_node_name = "redis";
 
 const PartInfo& redis_part();
-/// The same with the steps of scripts: what a Redis with Commands::all declares.
+/// Like `redis_part`, plus the steps that scripts record. ScriptedRedis uses this.
 const PartInfo& scripted_redis_part();
 
 std::span<const StepInfo> redis_steps();

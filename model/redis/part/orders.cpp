@@ -27,7 +27,8 @@ bool is_any_of(const redis::Command& command) {
     return (std::holds_alternative<Types>(command) || ...);
 }
 
-/// Whether nobody has to wait for what it answers, and nothing is added that no run stands for.
+/// Whether the command is allowed as an admin command. Those never block, and never add a stream
+/// entry, because every entry must belong to one of the trial's messages.
 bool is_for_operators(const redis::Command& command) {
     return is_any_of<redis::Xtrim, redis::Xdel, redis::Xsetid, redis::Xack, redis::XgroupCreate,
                      redis::XgroupSetid, redis::XgroupDestroy, redis::XgroupCreateconsumer,
@@ -55,7 +56,8 @@ std::vector<redis::Command> commands_in(std::string_view words, const redis::Sna
     const auto split = redis::resp::split_inline(words);
     if (!split || split->empty()) return {};
     std::vector<redis::resp::Words> all = {*split};
-    // The name at `place` is one of those that `names_of` finds for the words before it.
+    // Expands a `*` at word number `place`: makes one copy of the command for each name that
+    // `names_of` returns for it.
     const auto name = [&](std::size_t place, const auto& names_of) {
         std::vector<redis::resp::Words> named;
         for (redis::resp::Words& each : all) {

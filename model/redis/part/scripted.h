@@ -10,7 +10,8 @@
 
 namespace redeliver::model {
 
-/// What a request did to keys, in the words of the client library that sent it.
+/// A step that describes what a request did to keys, in the terms of the client library that sent
+/// it.
 struct KeyCommand {
     static constexpr StepKind kind = 68;
     Name command;
@@ -25,14 +26,14 @@ struct HeadRead {
     Name id;
 };
 
-/// A client without a group deleted an entry that it was done with.
+/// A client without a consumer group deleted a stream entry after processing it.
 struct HeadDeleted {
     static constexpr StepKind kind = 70;
     Name stream;
     Name id;
 };
 
-/// What a script can do on the server.
+/// The operations that a Script can use on the server.
 class ScriptContext {
 public:
     ScriptContext(sim::World& world, RedisService& service, sim::NodeId client,
@@ -52,11 +53,12 @@ private:
     sim::Subject subject_;
 };
 
-/// Stands in for a Lua script, which the model cannot run: nothing else happens on the server until
-/// it returns. It can outlive its client, so it must capture by value.
+/// A C++ stand-in for a Lua script, which the model cannot run. Like a Lua script, it is atomic. It
+/// can outlive its client, so it must capture by value.
 using Script = std::function<redis::Reply(ScriptContext&)>;
 
-/// A RedisService that also runs scripts, shows sorted sets, and counts their members as work.
+/// Wraps a RedisService to run scripts. It also shows sorted sets in reports, and counts the
+/// messages in them as backlog.
 class ScriptedRedis final : public sim::Service, public Part {
 public:
     /// `is_message` says whether a member of a sorted set stands for a message.
@@ -64,7 +66,8 @@ public:
                   std::function<bool(std::string_view)> is_message)
         : world_(world), service_(service), is_message_(std::move(is_message)) {}
 
-    /// Makes the request in this slot a script, or plain commands again if `script` is empty.
+    /// Makes the server run `script` when the request in this slot arrives. With an empty script,
+    /// the server executes the request's own commands.
     void attach_script(const RedisRequest& slot, sim::Subject subject, Script script);
 
     void on_request(sim::ExchangeId exchange) override;
@@ -90,7 +93,8 @@ private:
     sim::World& world_;
     RedisService& service_;
     std::function<bool(std::string_view)> is_message_;
-    std::vector<Attached> scripts_;  // Those that are on their way to the server.
+    /// The scripts of requests that have not reached the server yet.
+    std::vector<Attached> scripts_;
 };
 
 }  // namespace redeliver::model

@@ -20,19 +20,20 @@ std::uint64_t session_number(redis::SessionId id) { return static_cast<std::uint
 
 std::uint32_t count(std::uint64_t deliveries) { return static_cast<std::uint32_t>(deliveries); }
 
-/// Equals no real deadline, so that the next one arms the timer anew.
+/// A value of `armed_for_` that equals no real deadline, and so forces the timer to be set again.
 constexpr sim::WallTime unarmed = sim::WallTime::min();
 
 constexpr std::uint64_t nobody = ~std::uint64_t{0};
 
-/// The session of whoever operates the broker: the network counts from 1.
+/// The session for admin commands and scripts. It cannot clash with a client's session, because the
+/// network numbers those from 1.
 constexpr std::uint64_t operator_session = 0;
 
 }  // namespace
 
 RedisService::RedisService(sim::World& world, const redis::Configuration& configuration)
     : world_(world), server_(configuration) {
-    // Enough for a small story, whose world is built once for all its trials.
+    // Reserve enough for a small story. Its world is built once and reused for all its trials.
     sessions_.resize(48);
     names_.resize(16, sim::Name::none);
     out_.replies.reserve(4);
@@ -69,7 +70,8 @@ inline bool RedisService::turn_to(Session& client, sim::StepNumber cause) {
     return world_.network().is_owed(client.exchange);
 }
 
-/// Clients read all kinds of nothing alike; `content` is the hash of the kind that was sent.
+/// Sends an empty reply. Clients treat all empty replies alike, so each is stored as NilArray.
+/// `content` is the hash of the reply that Redis would really send.
 inline void RedisService::answer_nothing(const Session& client, std::uint64_t content) {
     if (!std::holds_alternative<redis::NilArray>(*client.answer))
         client.answer->emplace<redis::NilArray>();
@@ -91,7 +93,8 @@ void RedisService::on_request(sim::ExchangeId exchange) {
         return serve_all(id, request, now);
 
     const Submitted submitted = server_.submit_shared(id, request.shared, now, out_);
-    request.shared = {};  // Its client may change it for the next request.
+    // Release the command, so that the client may modify it for its next request.
+    request.shared = {};
     client.replies_to_come = submitted == Submitted::claims_nothing ? 0 : 1;
     if (submitted == Submitted::as_usual) return deliver();
     ++changes_;
@@ -145,10 +148,10 @@ void RedisService::on_timer() {
 }
 
 void RedisService::on_crash(sim::CrashOf of) {
-    // What survives is decided by what had reached the disk when the lights went out.
+    // Which writes survive depends on what had reached the disk at the time of the crash.
     const sim::WallTime now = world_.wall_now(node_);
     armed_for_ = unarmed;
-    lift_memory_limit();  // CONFIG SET changes no file.
+    lift_memory_limit();  // CONFIG SET does not survive a restart.
     if (of == sim::CrashOf::process) {
         server_.restart_after_process_loss(now, out_);
     } else {
@@ -170,7 +173,8 @@ bool RedisService::understands(std::string_view words) const {
 
 bool RedisService::obey(std::string_view words, sim::Duration) {
     if (const auto limit = redis_orders::memory_limit_in(words)) return limit_memory(*limit);
-    submit_for_operator(redis::Ping{});  // So that the session itself is no difference.
+    // Send a PING first, so that opening the session does not count as a change of state.
+    submit_for_operator(redis::Ping{});
     const std::uint64_t before = server_.digest();
     for (const redis::Command& command : redis_orders::commands_in(words, snapshot()))
         submit_for_operator(command);
@@ -217,7 +221,7 @@ redis::Reply RedisService::call(const redis::Command& command) {
     sim::ensure(own != out_.replies.end(), "a command of a script does not block");
     redis::Reply reply = std::move(own->reply);
     out_.replies.erase(own);
-    // The step for a removed entry would call an XDEL a trim.
+    // Drop EntryRemoved events, because their step would show a script's XDEL as a trim.
     std::erase_if(out_.events, [](const redis::Event& event) {
         return std::holds_alternative<redis::EntryRemoved>(event);
     });
@@ -338,7 +342,7 @@ void RedisService::report(const redis::Event& event) {
                               ConsumerDeleted{.consumer = name(deleted.consumer)});
             },
             [this](const redis::Forgotten& forgotten) { report_forgotten(forgotten); },
-            [](const auto&) {},  // Streams, groups and consumers that come and go by themselves.
+            [](const auto&) {},  // Other events, such as a new stream or group, get no step.
         },
         event);
 }
@@ -373,7 +377,8 @@ std::optional<Backlog> RedisService::backlog() const { return backlog_of(snapsho
 Backlog RedisService::backlog_of(const redis::Snapshot& data) {
     Backlog backlog;
     for (const auto& [key, stream] : data.streams) {
-        // Nobody is expected to read dead letters.
+        // In a stream without groups, all entries count as unread except dead letters, which no
+        // worker is expected to read.
         if (stream.groups.empty())
             for (const redis::Entry& entry : stream.entries)
                 backlog.unread +=

@@ -16,59 +16,63 @@
 
 namespace redeliver::model {
 
-/// What a client sends at once: one command, or several down the same connection (MULTI … EXEC),
-/// of which the last reply is the answer.
+/// A client's request: one command, or several pipelined ones such as MULTI … EXEC. The client gets
+/// only the reply to the last command.
 struct RedisRequest {
     boost::container::small_vector<redis::Command, 1> commands;
-    /// What is sent where there are no commands. An XAUTOCLAIM that finds nothing, and has come to
-    /// the end, may then be answered with NilArray.
+    /// A prebuilt command that is sent if `commands` is empty. If it is an XAUTOCLAIM that finds
+    /// nothing and reaches the end of the pending list, the reply may be NilArray.
     redis::SharedCommand shared = {};
 };
 
-/// Labels tie an entry to the run it is about; the harness's own, invisible to actors.
+/// Returns the label that links a stream entry to its message. Only the simulator sees labels: the
+/// simulated clients do not.
 constexpr std::uint64_t label_of(sim::Subject run) { return static_cast<std::uint32_t>(run); }
 constexpr std::uint64_t dead_letter_label_of(sim::Subject run) {
     return label_of(run) | (std::uint64_t{1} << 32);
 }
 
-/// A real server beside the model. It is sent whatever the model is sent, at the same simulated
-/// time, and clients get its replies instead of the model's. The events, which no real server
-/// tells, stay the model's: so a counterpart also says where the two disagree.
+/// A real Redis server that runs next to the model. It gets the same commands at the same simulated
+/// time, and clients get its replies instead of the model's. Events still come from the model,
+/// because a real server emits none. So a counterpart must also report where the two disagree.
 class Counterpart {
 public:
     virtual ~Counterpart() = default;
-    /// The model is about to be sent this.
+    /// Sends the real server a command that the model is about to get.
     virtual void send(redis::SessionId session, const redis::Command& command,
                       sim::WallTime now) = 0;
-    /// The model replied to the session's oldest command without reply; so does the counterpart.
+    /// Returns the real server's reply to the session's oldest unanswered command. `modelled` is
+    /// the model's reply to that command.
     virtual redis::Reply receive(redis::SessionId session, sim::WallTime now,
                                  const redis::Reply& modelled) = 0;
     virtual void disconnect(redis::SessionId session) = 0;
 };
 
-/// The broker model on a node: feeds it what arrives, reports its events as steps, sends its
-/// replies.
+/// Runs the Redis model on a simulated node: passes requests to it, records its events as steps,
+/// and sends its replies.
 class RedisService final : public sim::Service, public sim::Obedient, public Part {
 public:
     RedisService(sim::World& world, const redis::Configuration& configuration);
     ~RedisService() override;
 
-    /// Once the node exists.
+    /// Sets the node that the service runs on. Call it after the node has been created.
     void attach(sim::NodeId node) { node_ = node; }
-    /// Before the first command: it keeps what it takes to crash, or to fail over with this lag.
+    /// Makes the server keep enough history to undo writes in a crash, or in a failover to a
+    /// replica with this lag. Call it before the first command.
     void prepare_to_lose(sim::Duration lag);
-    /// From now on clients hear this server, which must outlive the service. It neither crashes nor
-    /// fails over: those faults are the model's alone.
+    /// Gives clients the replies of this real server instead of the model's. It must outlive the
+    /// service. Crashes and failovers affect only the model, not the real server.
     void speak_for(Counterpart& counterpart) { counterpart_ = &counterpart; }
     sim::NodeId node() const { return node_; }
 
     sim::Exchanges<RedisRequest, redis::Reply>& exchanges() { return exchanges_; }
     const redis::Server& server() const { return server_; }
-    /// Carries out what comes from outside the system, at once and whatever befalls the network.
+    /// Executes a command from outside the simulated system at once. Network faults do not affect
+    /// it.
     void submit_from_outside(const redis::Command& command) { submit_for_operator(command); }
     /// Runs one command of a script and returns its reply. The script records its own steps.
     redis::Reply call(const redis::Command& command);
-    /// Clients that it owes an answer, those that asked first first.
+    /// Returns the clients that are waiting for a reply, oldest request first.
     std::vector<sim::NodeId> waiting() const;
     redis::Snapshot snapshot() const { return server_.snapshot(world_.wall_now(node_)); }
 
@@ -78,7 +82,7 @@ public:
     void on_crash(sim::CrashOf of) override;
     void on_clock_step() override { arm_timer(server_.deadline_or_never()); }
     void on_failover(sim::Duration lag) override;
-    // What an operator does; see model/redis/part/orders.h.
+    // Admin commands: see model/redis/part/orders.h.
     bool understands(std::string_view words) const override;
     bool obey(std::string_view words, sim::Duration lasts) override;
     void relent(std::string_view words) override;
@@ -93,13 +97,15 @@ public:
     std::uint64_t digest() const override { return server_.digest(); }
 
 private:
-    /// A client of one connection, and the request that it waits for.
+    /// The client of one connection, and its current request.
     struct Session {
         sim::ExchangeId exchange;
-        redis::Reply* answer = nullptr;  ///< Where the client will look for it.
-        std::uint32_t asked = 0;         ///< How many requests came before.
+        redis::Reply* answer = nullptr;  ///< The slot from which the client reads the reply.
+        std::uint32_t asked = 0;         ///< The request's sequence number among all clients.
         std::uint32_t replies_to_come = 0;
-        sim::StepNumber told = sim::no_step;  ///< The last step of this call that concerns it.
+        /// The last step that was recorded for this client since its previous reply. It becomes the
+        /// cause of the next reply.
+        sim::StepNumber told = sim::no_step;
         sim::NodeId client = sim::NodeId::none;
     };
 
@@ -114,8 +120,8 @@ private:
     template <sim::Payload P>
     void record(std::uint64_t by, std::uint64_t label, const P& what);
     void report_forgotten(const redis::Forgotten& event);
-    /// The server has a reply for it, because of what it was told or else of `cause`. Whether that
-    /// is the answer which it waits for.
+    /// Counts one reply to the client, and sets the reply's causing step: `client.told`, or else
+    /// `cause`. Returns whether this is the final reply, and the client still waits for it.
     bool turn_to(Session& client, sim::StepNumber cause);
     void answer(const Session& client, redis::Reply& reply);
     void answer_nothing(const Session& client, std::uint64_t content);
@@ -130,17 +136,18 @@ private:
     std::uint64_t changes_ = 0;
     std::uint32_t requests_ = 0;
     Counterpart* counterpart_ = nullptr;
-    std::uint32_t memory_limits_ = 0;  // Orders that last.
-    /// The deadline that the node's timer stands for.
+    std::uint32_t memory_limits_ = 0;  // The number of active admin commands that limit memory.
+    /// The deadline for which the node's timer is set.
     sim::WallTime armed_for_ = sim::WallTime::max();
-    // What most replies hash to.
+    // The precomputed hashes of the two most common replies, which are both empty.
     std::uint64_t nothing_read_ = redis::hash(redis::NilArray{});
     std::uint64_t nothing_claimed_ = redis::hash(redis::Autoclaimed{});
     redis::Server server_;
     redis::Output out_;
     sim::Exchanges<RedisRequest, redis::Reply> exchanges_;
     std::vector<Session> sessions_;
-    std::vector<sim::Name> names_;  // By the server's own numbers.
+    /// Maps each redis::Name, by its number, to the simulator's name for the same text.
+    std::vector<sim::Name> names_;
 };
 
 }  // namespace redeliver::model

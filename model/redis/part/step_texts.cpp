@@ -1,4 +1,4 @@
-// How the steps of Redis read: the life of an entry.
+// The texts that reports show for Redis's steps, from an entry's XADD to its XACK or loss.
 
 #include <fmt/format.h>
 
@@ -13,13 +13,15 @@ namespace redeliver::model {
 
 namespace {
 
-/// The last digits are those of the time at which the entry was added.
+/// Formats an entry id. If the context allows short ids, keeps only the last three digits of the
+/// id's timestamp.
 std::string entry_text(const StepContext& context, const EntryKey& entry) {
     if (context.ellipsis.empty()) return fmt::format("{}-{}", entry.ms, entry.seq);
     return fmt::format("{}{:03}-{}", context.ellipsis, entry.ms % 1'000, entry.seq);
 }
 
-/// ` to worker-1`, unless the consumer is called like the worker that the line is about.
+/// Returns a phrase such as ` to worker-1`, or an empty string if the consumer has the same name as
+/// the step's actor.
 std::string unless_actor(const StepContext& context, std::string_view word, Name consumer) {
     const std::string name = context.text(consumer);
     if (name.empty() || name == context.recording.text(context.step.actor)) return {};
@@ -128,7 +130,7 @@ void broker_forgot_line(const StepContext& context, Line& line) {
         line.detail += fmt::format(" ({} had it)", consumer);
 }
 
-/// `, as delivery 2`: the first one goes without saying.
+/// Returns a phrase that says which delivery this is, or an empty string for the first delivery.
 std::string repeated(std::uint32_t deliveries) {
     return deliveries < 2 ? std::string()
                           : fmt::format(" for the {} time", sim::ordinal(deliveries));
@@ -179,7 +181,7 @@ std::string dead_lettered_sentence(const StepContext& context) {
     return fmt::format("{} puts {} among the dead letters", context.who(), context.subject());
 }
 
-/// Of the broker and of the database: `redis forgets run-2: the entry is gone`.
+/// Describes a write that a crash or failover lost: `redis forgets run-2: the entry is gone`.
 std::string forgot_sentence(const StepContext& context) {
     const std::string run = context.subject();
     return fmt::format("{} forgets{}: {}", context.who(), run.empty() ? "" : " " + run,

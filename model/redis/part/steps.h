@@ -4,10 +4,10 @@
 
 #include "model/actor_steps.h"
 
-/// The steps of Redis. Their actor is the client that caused them.
+/// The steps that Redis records in a trial. A step's actor is the client that caused it.
 namespace redeliver::model {
 
-/// Which entry of which stream.
+/// Identifies a stream entry by its id and its stream.
 struct EntryKey {
     std::uint64_t ms;
     std::uint32_t seq;
@@ -51,7 +51,7 @@ struct Claimed {
     std::uint32_t idle_time_ms;
 };
 
-/// XACK took the entry off the pending list, whoever owned it.
+/// XACK removed the entry from the pending list. The client need not be the entry's owner.
 struct Acknowledged {
     static constexpr StepKind kind = first_kind + 14;
     EntryKey entry;
@@ -87,21 +87,22 @@ struct DeadLettered {
     EntryKey entry;  ///< In the dead-letter stream.
 };
 
-/// XGROUP DELCONSUMER; a PendingDropped for each of its rows comes before.
+/// XGROUP DELCONSUMER deleted a consumer. A PendingDropped step for each of its pending entries
+/// comes first.
 struct ConsumerDeleted {
     using Timeless = void;
     static constexpr StepKind kind = first_kind + 18;
     Name consumer;
 };
 
-/// A restart or a failover of the broker undid something about this message.
+/// A restart or failover of the broker lost a write that concerned this message.
 struct BrokerForgot {
     // NOLINTNEXTLINE(performance-enum-size): a payload has no padding.
     enum class What : std::uint32_t {
         entry,            ///< the entry is gone
-        acknowledgement,  ///< it is pending again
-        delivery,         ///< it will be delivered as if new
-        claim,            ///< it is back with an earlier owner
+        acknowledgement,  ///< the acknowledged entry is pending again
+        delivery,         ///< the entry will be delivered as if it were new
+        claim,            ///< the entry is back with an earlier owner
         removal,          ///< a removed entry is back
         dead_letter,      ///< the entry in the dead-letter stream is gone
         other

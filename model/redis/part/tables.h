@@ -7,8 +7,8 @@
 
 namespace redeliver::model::redis {
 
-/// Every stream with its groups, pending lists and consumers, and then the string keys. Instants
-/// are counted from sim::wall_start.
+/// Returns Redis's state as tables for a report: every stream with its groups, pending lists and
+/// consumers, and then the string keys. Times are relative to sim::wall_start.
 std::vector<Table> tables_of(const Snapshot& data);
 
 }  // namespace redeliver::model::redis

@@ -10,12 +10,13 @@
 
 namespace redeliver::model::redis {
 
-/// The command as a client would send it, word by word. A label does not show: it is no part of
-/// the protocol.
+/// Returns the command's name and arguments as a client would send them. An entry's label is left
+/// out, because it is not part of the Redis protocol.
 std::vector<std::string> arguments(const Command& command);
 
-/// The same words without a string for each: whoever looks at many commands uses it again. It
-/// copies only texts that are temporaries, so it is good for as long as the command is.
+/// A reusable buffer for a command's words, which avoids the string allocations of `arguments`. It
+/// copies only temporaries and points into the command for the rest, so the command must outlive
+/// it.
 class Words {
 public:
     Words() = default;
@@ -43,10 +44,11 @@ private:
     char* room_for(std::size_t bytes);
     Words& end_word(char* end);
 
-    std::vector<std::string_view> words_;  // More than there are.
+    std::vector<std::string_view> words_;  // Only the first `size_` elements are in use.
     std::size_t size_ = 0;
-    std::forward_list<std::string> pages_;  // For words of its own; the newest first.
-    std::span<char> room_;                  // What is left of the newest.
+    /// Storage for the words that are copied, newest page first.
+    std::forward_list<std::string> pages_;
+    std::span<char> room_;  // The unused part of the newest page.
 };
 
 /// Appends the words of a command.

@@ -10,7 +10,7 @@ Command::~Command() = default;
 
 Command& Command::operator=(const Command& other) { return *this = Command(other); }
 
-/// What the default would do, but compiling that costs as much as all of the above.
+/// Has the effect of `= default`, which would take as long to compile as all the members above.
 Command& Command::operator=(Command&& other) noexcept {
     if (this != &other) {
         std::destroy_at(this);

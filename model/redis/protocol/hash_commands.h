@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-/// What workers count and remember with, beside streams: counters, hashes, and the reading half of
-/// lists and sets. A hash, list or set that has lost its last element is gone.
+/// The commands that workers use to keep state next to their streams: counters, hashes, and reading
+/// or removing from lists and sets. A hash, list or set is deleted when it becomes empty.
 namespace redeliver::model::redis {
 
 /// INCR, DECR, INCRBY and DECRBY. Replies with the new number.
@@ -16,7 +16,7 @@ struct Incrby {
     std::int64_t by = 1;
 };
 
-/// MGET. Replies an array of texts, with nulls for keys that hold none.
+/// MGET. Replies with an array of strings, which has a null for each key that holds no string.
 struct Mget {
     std::vector<std::string> keys{};
 };
@@ -24,7 +24,7 @@ struct Mget {
 /// HSET, HMSET and HSETNX.
 struct Hset {
     enum class Condition : std::uint8_t { always, if_absent };
-    /// The number of new fields, or just Ok (HMSET).
+    /// Selects the reply: the number of new fields, or Ok for HMSET.
     enum class Answer : std::uint8_t { added, ok };
     std::string key{};
     std::vector<std::pair<std::string, std::string>> fields{};
@@ -85,7 +85,8 @@ struct Srem {
     std::vector<std::string> members{};
 };
 
-/// LRANGE, by places from 0, from the end where negative, both included; and LLEN.
+/// LRANGE and LLEN. `first` and `last` are inclusive, zero-based indexes. Negative ones count from
+/// the end.
 struct Lrange {
     enum class Answer : std::uint8_t { elements, length };
     std::string key{};
@@ -94,7 +95,8 @@ struct Lrange {
     Answer answer = Answer::elements;
 };
 
-/// LPOP and RPOP. Replies Text or Nil; with a count an array, or NilArray for a missing key.
+/// LPOP and RPOP. Without a count, the reply is Text or Nil. With a count, it is an array, or
+/// NilArray if the key is missing.
 struct Pop {
     enum class End : std::uint8_t { head, tail };
     std::string key{};

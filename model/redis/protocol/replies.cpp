@@ -10,7 +10,7 @@ Reply::~Reply() = default;
 
 Reply& Reply::operator=(const Reply& other) { return *this = Reply(other); }
 
-/// What the default would do, but compiling that costs as much as all of the above.
+/// Has the effect of `= default`, which would take as long to compile as all the members above.
 Reply& Reply::operator=(Reply&& other) noexcept {
     if (this != &other) {
         std::destroy_at(this);

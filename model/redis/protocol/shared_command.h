@@ -10,32 +10,33 @@
 
 namespace redeliver::model::redis {
 
-/// A command that is built once and sent many times. Its client, a request under way and the server
-/// in which it blocks all hold the same one, and while they share it, it does not change. The count
-/// of owners is not atomic: never let it cross threads.
+/// A reference-counted command that is built once and sent many times. The client, the request in
+/// flight and the server (while the command blocks) share one copy, which is immutable while it is
+/// shared. The reference count is not atomic, so never pass a SharedCommand to another thread.
 class SharedCommand {
 public:
-    /// None.
+    /// Holds no command.
     SharedCommand() = default;
-    /// Of the command that `make` returns.
+    /// Holds the command that `make` returns, which is constructed in place.
     template <std::invocable Make>
     explicit SharedCommand(Make make) : content_(new Content{.command = {std::in_place, make}}) {}
 
     explicit operator bool() const { return content_ != nullptr; }
     const Command& operator*() const { return content_->command; }
 
-    /// Null unless there is a command of this kind.
+    /// Returns the command if it has the type `Which`, and null otherwise.
     template <class Which>
     const Which* as() const {
         return content_ ? std::get_if<Which>(&content_->command) : nullptr;
     }
-    /// The same, to be changed; null as well while anybody else holds it.
+    /// Like `as`, but for modifying the command. Also returns null if the command has another
+    /// owner.
     template <class Which>
     Which* unshared() {
         return content_ && content_->owners == 1 ? std::get_if<Which>(&content_->command) : nullptr;
     }
 
-    /// Whether they are one, and not merely equal.
+    /// Whether both point to the same command object. Equal copies do not count.
     bool is(const SharedCommand& other) const { return content_ == other.content_; }
 
 private:

@@ -1,4 +1,5 @@
-// Counters, hashes, and what reads lists and sets.
+// Parses the commands for counters and hashes, a few for strings, and those that read or remove
+// from lists and sets.
 
 #include <limits>
 

@@ -5,7 +5,7 @@
 namespace redeliver::model::redis::resp {
 namespace {
 
-// Estimates of what the containers take besides the payload.
+// The estimated memory overhead of the containers, on top of the payload.
 constexpr std::size_t bytes_per_key = sizeof(Value) + 64;
 constexpr std::size_t bytes_per_element = 96;
 
@@ -68,7 +68,7 @@ std::size_t copied_bytes(const Server& server, const Command& command) {
 }
 
 bool MemoryEstimate::exceeds(std::size_t limit, const Server& server, sim::WallTime now) {
-    // Keys also expire without any command.
+    // Measure again after a second even if no command ran, because keys may have expired.
     if (bytes_ > limit && (!is_exact_ || now - measured_at_ > std::chrono::seconds{1})) {
         bytes_ = measure(server.keys());
         is_exact_ = true;

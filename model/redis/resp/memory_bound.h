@@ -10,14 +10,15 @@
 /// this model: it counts only payloads, and visits every key for every write.
 namespace redeliver::model::redis::resp {
 
-/// At least the bytes that the request takes while it is queued, or adds to the data.
+/// An upper bound on the bytes that the request takes while it is queued, or adds to the data.
 std::size_t memory_of(const Words& request);
 
 /// The bytes of the strings that a GET, MGET, HGET or HMGET would copy into its reply, or else 0.
 /// A short request can name one large value many times.
 std::size_t copied_bytes(const Server& server, const Command& command);
 
-/// Adds up what the writes may have added, and measures the data only when that passes the limit.
+/// Tracks memory use cheaply. It adds up an upper bound for each write, and measures the real data
+/// only when that sum passes the limit.
 class MemoryEstimate {
 public:
     bool exceeds(std::size_t limit, const Server& server, sim::WallTime now);

@@ -1,5 +1,5 @@
-// Commands that come again and again. Most are polls that find nothing, which a look at their group
-// tells for much less than their execution.
+// Fast paths for the commands that workers repeat. Most are polls that find nothing, and a look at
+// the consumer group shows that much faster than executing the command.
 
 #include "model/redis/server/server_state.h"
 
@@ -18,7 +18,8 @@ Server::Submitted Server::submit_shared(SessionId session, const SharedCommand& 
         submit(session, *command, now, out);
         return Submitted::as_usual;
     }
-    // From 7.2 on a consumer is seen whenever it asks, so no poll leaves all as it was.
+    // From Redis 7.2 on, even an empty poll updates the consumer's seen-time, so it must be
+    // executed.
     if (!state.configuration.is_at_least(Configuration::Version::v7_2)) {
         const auto* const claim = std::get_if<Xautoclaim>(&*command);
         if (claim != nullptr && finds_nothing(state.keys, *claim, now))

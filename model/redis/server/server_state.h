@@ -18,28 +18,29 @@
 
 namespace redeliver::model::redis {
 
-/// Between MULTI and EXEC.
+/// The state of a connection between MULTI and EXEC.
 struct Transaction {
     enum class Health : std::uint8_t { sound, broken };
     std::vector<Command> queued;
-    /// Broken by a command refused while queueing: EXEC will abort.
+    /// Becomes `broken` if a command is refused while it is being queued. EXEC then aborts.
     Health health = Health::sound;
 };
 
-/// What a connection has that its next command depends on. Most have nothing and are not kept.
+/// The state of a connection that affects its next command. Most connections have no such state,
+/// and then no Session is stored for them.
 struct Session {
     std::optional<Transaction> transaction;
-    /// Sent behind a read that blocks; executed when it ends.
+    /// Commands that were pipelined after a blocked read. They run when the read ends.
     std::list<Command> waiting;
 
     bool is_idle() const { return !transaction && waiting.empty(); }
 };
 
-/// The inside of a Server.
+/// The private state of a Server. Invariants:
 ///
-///  1. After every public call no key is signalled and nobody resumed waits to be served.
-///  2. `logged` is empty between commands: what one command propagates is one record.
-///  3. Whoever waits in `blocked` has no transaction.
+/// 1. After every public call, no key is signalled and `resumed` is empty.
+/// 2. `logged` is empty between commands. All writes of one command form one journal record.
+/// 3. A session that waits in `blocked` has no open transaction.
 struct Server::State {
     enum class Role : std::uint8_t { primary, replica };
 
@@ -53,21 +54,24 @@ struct Server::State {
     std::map<SessionId, Session> sessions;
     std::optional<Journal> journal;
     Role role = Role::primary;
-    /// What the command at work has propagated so far.
+    /// The writes that the current command has propagated so far, to be appended to the journal.
     std::vector<Command> logged;
-    /// Answers hosted commands; empty where nobody submits any.
+    /// The callback that answers `Hosted` commands. It may be empty if none are submitted.
     Host host;
-    /// Whose blocking read ended while commands wait behind it, in that order.
+    /// The sessions that were unblocked and have pipelined commands to run, in the order of
+    /// unblocking.
     std::list<SessionId> resumed;
 
-    /// A command that may run now, whatever came before it on its connection.
+    /// Handles a command whose turn has come: no earlier command of its connection is still
+    /// blocked.
     void perform(SessionId session, const Command& command, sim::WallTime now, Output& out);
-    /// Whether nothing is due, and nothing could keep, queue or refuse a command of the session.
+    /// Whether the session's next command can take the fast path: no timeout or expiry is due, and
+    /// nothing could delay, queue or refuse the command.
     bool executes_at_once(SessionId session, sim::WallTime now) {
         return !is_due(now) && sessions.empty() && refuses_nothing() && is_settled() &&
                blocked.find(session) == nullptr;
     }
-    /// A command outside a transaction that is not refused.
+    /// Executes a command that is outside a transaction and has passed the checks of `why_not`.
     void execute_alone(SessionId session, const Command& command, sim::WallTime now, Output& out);
     [[gnu::noinline]] void execute_and_finish(SessionId session, const Command& command,
                                               sim::WallTime now, Output& out);
@@ -75,7 +79,8 @@ struct Server::State {
         if (!is_settled()) settle(now, out);
         sim::ensure(logged.empty(), "what a command propagates has been recorded");
     }
-    /// Serves whoever was woken, and what they had sent behind their reads, until all is quiet.
+    /// Serves the blocked reads of signalled keys, and then the commands that were pipelined after
+    /// those reads. Repeats until no such work is left.
     void settle(sim::WallTime now, Output& out);
     bool is_settled() const { return !blocked.has_signalled() && resumed.empty(); }
     void forget_if_idle(SessionId session);

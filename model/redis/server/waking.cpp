@@ -1,4 +1,4 @@
-// Blocking reads, and everything that happens because time passes.
+// Blocking reads, their timeouts, and the expiry of keys.
 
 #include <algorithm>
 #include <utility>
@@ -9,17 +9,18 @@
 namespace redeliver::model::redis {
 namespace {
 
-/// A time that a server which only looks every so often notices.
+/// Rounds a deadline up to the next tick of a server that checks its timers every `granularity`.
 sim::WallTime noticed(sim::WallTime deadline, sim::Duration granularity) {
     if (granularity <= sim::Duration{0}) return deadline;
     const sim::Duration past = deadline.time_since_epoch() % granularity;
     return past == sim::Duration{0} ? deadline : deadline + (granularity - past);
 }
 
-/// A read waits through the millisecond until which it may: the server compares whole milliseconds,
-/// and the deadline with `<`. Source: handleBlockedClientsTimeout() in redis/src/timeout.c.
+/// Returns when a read with this BLOCK time times out, or nothing if `block` is 0 or over a
+/// century.
 ///
-/// None when `block` is 0, or further away than the clock can count.
+/// The extra millisecond is there because Redis compares whole milliseconds, and times a read out
+/// only when `deadline < now`. Source: handleBlockedClientsTimeout() in redis/src/timeout.c.
 std::optional<sim::WallTime> deadline_of(Milliseconds block, sim::WallTime now,
                                          sim::Duration granularity) {
     constexpr Milliseconds a_century = std::chrono::hours{24} * 36'525;
@@ -38,7 +39,7 @@ auto with_command(const BlockedRead& read, Function function) {
 }  // namespace
 
 void Server::State::block(SessionId session, Xread command, sim::WallTime now) {
-    // `$` is resolved once: what the key becomes later does not move it.
+    // Resolve `$` to an entry id now, so that later changes to the stream do not move the position.
     for (Xread::Position& position : command.streams) {
         if (position.after || position.from == Xread::Position::From::last_entry) continue;
         const Value* const value = keys.find(position.key);
@@ -61,8 +62,9 @@ void Server::State::block(SessionId session, const SharedCommand& read, Millisec
     blocked.add(session, read, deadline_of(time, now, configuration.timer_granularity));
 }
 
-/// From 7.2 on whoever waits for a signalled key executes its command again, over all its keys,
-/// and if it is still in vain goes to the tail of their queues, with the deadline it had.
+/// Serves a signalled key as Redis 7.2 and later do: each blocked client executes its command
+/// again, over all its keys. If it still finds nothing, it goes to the end of their queues and
+/// keeps its deadline.
 /// Source: handleClientsBlockedOnKey, unblockClientOnKey in redis/src/blocked.c (7.2.5, 7.4.1).
 void Server::State::retry_queue(const BlockedReads::Queue& queue, sim::WallTime now, Output& out) {
     boost::container::small_vector<BlockedRead*, 16> reads;
@@ -85,7 +87,8 @@ void Server::State::retry_queue(const BlockedReads::Queue& queue, sim::WallTime 
     }
 }
 
-/// Walks the queue of one key from its head: each takes what those before it left.
+/// Serves the reads that wait for one key, oldest first. Each gets the entries that the earlier
+/// ones have left.
 void Server::State::serve_queue(const BlockedReads::Queue& queue, sim::WallTime now, Output& out) {
     if (configuration.is_at_least(Configuration::Version::v7_2))
         return retry_queue(queue, now, out);
@@ -95,7 +98,8 @@ void Server::State::serve_queue(const BlockedReads::Queue& queue, sim::WallTime 
     for (auto next = queue.waiting.begin(); next != queue.waiting.end();) {
         BlockedRead& read = *(next++)->read;
         if (!stream) {
-            // Readers of a group are told (7.0); XREAD goes on waiting for the key to come back.
+            // The stream is gone. XREADGROUP fails (from Redis 7.0 on), and XREAD keeps waiting for
+            // the key to come back.
             if (call.imitates(Configuration::Version::v7_0) && read.command.as<Xreadgroup>())
                 unblock(read, out, [] { return Refused{Refusal::stream_deleted}; });
             continue;
@@ -107,7 +111,8 @@ void Server::State::serve_queue(const BlockedReads::Queue& queue, sim::WallTime 
             record(now);
             return true;
         });
-        if (!is_served && queue.strangers == 0) return;  // Nothing is left for their group.
+        // If all reads here are for one group and this one got nothing, the rest get nothing too.
+        if (!is_served && queue.strangers == 0) return;
     }
 }
 
@@ -134,11 +139,13 @@ sim::WallTime Server::State::next_expiry() const {
     if (!expiry) return never;
     constexpr WallMillis end_of_time = std::chrono::floor<Milliseconds>(sim::WallTime::max());
     if (expiry->first >= end_of_time) return never;
-    // A key lives through the millisecond of its expiry. Source: keyIsExpired() in redis/src/db.c.
+    // A key expires one millisecond after its expiry time. Source: keyIsExpired() in
+    // redis/src/db.c.
     return sim::WallTime{expiry->first + Milliseconds{1}};
 }
 
-/// As one turn of the real event loop: all timeouts, then all expiries, then what those set free.
+/// Works in the order of Redis's event loop: first all read timeouts, then all key expiries, then
+/// the commands that these have unblocked.
 void Server::State::advance(sim::WallTime now, Output& out) {
     while (is_due(now)) {
         while (blocked.next_timeout() <= now)

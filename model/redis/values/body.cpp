@@ -10,7 +10,8 @@
 
 namespace redeliver::model::redis {
 
-// `ends` and the bytes lie side by side; the ends tell "ab", "c" from "a", "bc".
+// Hashes the end offsets and the bytes, which are adjacent in memory. The offsets make "ab", "c"
+// hash differently from "a", "bc".
 inline void Body::Content::take_hash() {
     Hasher hasher;
     hasher.add(std::string_view(reinterpret_cast<const char*>(ends()),

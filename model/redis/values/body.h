@@ -13,12 +13,13 @@ namespace redeliver::model::redis {
 
 using FieldView = std::pair<std::string_view, std::string_view>;
 
-/// The field-value pairs of a stream entry: ordered, duplicates and empty strings allowed,
-/// immutable from birth. Copies share one allocation, so that replies and logs cost no strings.
-/// The count of owners is not atomic: never let bodies cross threads.
+/// The immutable field-value pairs of a stream entry. They are ordered, and duplicates and empty
+/// strings are allowed. Copies share one allocation, so replies and logs copy no strings. The
+/// reference count is not atomic, so never pass a Body to another thread.
 ///
-/// A default-constructed Body is absent: in a reply to a history read it stands for an entry that
-/// has left the stream. It differs from a body without fields, which XADD refuses.
+/// A default-constructed Body is "absent". When a consumer reads its pending entries again, an
+/// absent body stands for an entry that was deleted from the stream. This differs from a body
+/// without fields, which XADD refuses.
 class Body {
 public:
     Body() = default;
@@ -30,16 +31,16 @@ public:
     std::string_view field(std::size_t index) const;
     std::string_view value(std::size_t index) const;
 
-    /// The value of the first such field; empty when there is none.
+    /// Returns the value of the first field with this name, or an empty string if there is none.
     std::string_view value_of(std::string_view name) const;
 
     /// XXH3 of the lengths and bytes; 0 when absent. Computed once.
     std::uint64_t content_hash() const { return content_ ? content_->hash : 0; }
 
-    /// Length of all fields and values together, as the server's node-size check counts it.
+    /// The total length of all fields and values. Redis uses it to decide if a stream node is full.
     std::size_t raw_bytes() const { return content_ ? content_->raw_bytes() : 0; }
 
-    /// Bytes the values, and the fields, would take inside a listpack.
+    /// The bytes that the values, or the field names, would take in a listpack (Redis's encoding).
     std::size_t listpack_bytes_of_values() const {
         return content_ ? content_->values_in_listpack : 0;
     }
@@ -53,7 +54,8 @@ public:
     friend bool operator==(const Body& one, const Body& other);
 
 private:
-    /// One allocation: this header, then `ends` (field, value, field, value …), then the bytes.
+    /// The header of a single allocation. After it come the end offsets of the strings (`ends`:
+    /// field, value, field, value …), and then their bytes.
     struct Content {
         mutable std::uint32_t owners = 0;
         std::uint32_t fields = 0;

@@ -9,8 +9,9 @@ namespace redeliver::model::redis {
 
 inline constexpr std::size_t longest_decimal = 20;
 
-/// The digits of a number below 10^8, one in each byte and the first in the lowest. It is divided
-/// into halves, these into pairs, these into digits, each time in all lanes at once.
+/// Returns the eight decimal digits of a number below 10^8, one per byte, with the first digit in
+/// the lowest byte. It splits the number into halves, then pairs, then digits, and does each split
+/// for all parts at once within one 64-bit word (SWAR).
 constexpr std::uint64_t eight_digits_of(std::uint64_t number) {
     const std::uint64_t halves = (number / 10'000) | ((number % 10'000) << 32);
     const std::uint64_t hundreds = ((halves * 10'486) >> 20) & 0x0000'007f'0000'007f;
@@ -19,8 +20,9 @@ constexpr std::uint64_t eight_digits_of(std::uint64_t number) {
     return tens | ((pairs - tens * 10) << 8);
 }
 
-/// As std::to_chars, in half the time for the 13 digits of a time or an id. It may write to all of
-/// `longest_decimal` bytes, and says where the number ends.
+/// Like std::to_chars, but twice as fast for the 13 digits of a timestamp or an entry id. Returns
+/// the end of the number. `text` needs room for `longest_decimal` bytes, all of which may be
+/// overwritten.
 inline char* write_decimal(std::uint64_t number, char* text) {
     static_assert(std::endian::native == std::endian::little);
     constexpr std::uint64_t nine_digits = 100'000'000;

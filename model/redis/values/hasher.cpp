@@ -3,7 +3,8 @@
 namespace redeliver::model::redis {
 namespace {
 
-/// Up to here XXH3 is a few multiplications. What it does beyond would burden every call.
+/// Up to this length, XXH3 is a few multiplications and is inlined. The code for longer texts stays
+/// out of line, because it would slow down every call.
 constexpr std::size_t short_text = 16;
 
 [[gnu::noinline, gnu::flatten]] std::uint64_t hash_long(std::string_view text, std::uint64_t seed) {
@@ -21,7 +22,8 @@ constexpr std::size_t short_text = 16;
 }
 
 [[gnu::flatten]] void Hasher::add_all(std::span<const std::string_view> texts) {
-    Hasher hasher = *this;  // Which no text can alias, so that it stays in a register.
+    // No text can alias a local copy, so the compiler keeps it in a register.
+    Hasher hasher = *this;
     hasher.add(std::uint64_t{texts.size()});
     for (const std::string_view text : texts) hasher.add(text);
     *this = hasher;

@@ -4,14 +4,15 @@
 #include <cstdint>
 #include <string_view>
 
-/// How large the server's listpacks get, which decides where stream nodes end, which decides what
-/// approximate trimming removes. Source: redis/src/listpack.c (7.0.15).
+/// Computes the sizes of listpacks, the encoding that Redis uses for stream nodes. The sizes decide
+/// where a node ends, and approximate trimming (`MAXLEN ~`) removes only whole nodes.
+/// Source: redis/src/listpack.c (7.0.15).
 namespace redeliver::model::redis::listpack {
 
 /// Header and terminator of an empty listpack.
 inline constexpr std::size_t empty_bytes = 7;
 
-/// One element holding this integer, its back length included.
+/// The size of an element that holds this integer, including its trailing length field (backlen).
 constexpr std::size_t bytes_of(std::int64_t number) {
     if (number >= 0 && number <= 127) return 2;
     if (number >= -4'096 && number <= 4'095) return 3;
@@ -21,9 +22,9 @@ constexpr std::size_t bytes_of(std::int64_t number) {
     return 10;
 }
 
-/// One element holding this text; what reads as a canonical integer is stored as one.
+/// The size of an element that holds this text. Redis stores a canonical integer as a number.
 std::size_t bytes_of_any(std::string_view text);
-/// The same, quicker for a short word.
+/// Like `bytes_of_any`, with a fast path for a short text that cannot be a number.
 inline std::size_t bytes_of(std::string_view text) {
     const bool is_word = !text.empty() && text.size() < 64 && text.front() > '9';
     return is_word ? text.size() + 2 : bytes_of_any(text);

@@ -9,8 +9,8 @@
 
 namespace redeliver::model::redis {
 
-/// The fields of a hash and their values, in the order in which the fields came: as the real server
-/// keeps a hash of up to 128 short ones. The order of larger ones is nobody's promise.
+/// The fields and values of a Redis hash, in insertion order. Real Redis keeps that order for a
+/// hash of up to 128 short fields, and guarantees no order for large hashes.
 /// Source: hashTypeSet in redis/src/t_hash.c (7.0.15).
 class StringHash {
 public:
@@ -22,11 +22,11 @@ public:
     auto end() const { return fields_.end(); }
     std::uint64_t payload_bytes() const;
 
-    /// Null where there is none.
+    /// Returns the field's value, or null if the field does not exist.
     const std::string* find(std::string_view field) const;
-    /// Whether the field is new; one that is there keeps its place.
+    /// Sets a field, and returns whether it is new. An existing field keeps its position.
     bool put(std::string_view field, std::string value);
-    /// False when there was none.
+    /// Removes a field, and returns whether it existed.
     bool erase(std::string_view field);
 
     friend bool operator==(const StringHash&, const StringHash&) = default;

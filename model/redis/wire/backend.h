@@ -31,10 +31,10 @@ public:
     virtual Response pushed(ConnectionId connection) = 0;
     virtual std::vector<model::Server::Socket> sockets() const = 0;
 
-    /// Executes a command of redeliver's own.
+    /// Executes a command for redeliver itself, not for a client, and returns the raw reply.
     virtual std::string ask(std::uint32_t database, const Words& words) = 0;
     virtual Snapshot snapshot(std::uint32_t database) = 0;
-    /// Has at least those of the keys that exist.
+    /// Returns a snapshot that has every one of `keys` that exists. It may have other keys too.
     virtual Snapshot snapshot_of_keys(std::uint32_t database, const Words& /*keys*/) {
         return snapshot(database);
     }
@@ -42,7 +42,7 @@ public:
     /// server runs scripts.
     virtual void begin_trace() {}
     virtual std::vector<ExecutedCommand> end_trace() { return {}; }
-    /// Differs from its last value whenever data was written.
+    /// Returns a counter that changes whenever data is written.
     virtual std::uint64_t changes() = 0;
 
     virtual bool has_own_clock() = 0;
@@ -50,7 +50,8 @@ public:
 
     virtual void checkpoint(const std::set<std::uint32_t>& databases) = 0;
     virtual void roll_back() = 0;
-    /// The same for a state that lasts over many trials. Only a real server can restore that.
+    /// Like `checkpoint` and `roll_back`, but for the start state, which many trials reuse. Only a
+    /// real server can restore it: the built-in one returns false.
     virtual void keep_start_state(const std::set<std::uint32_t>& /*databases*/) {}
     virtual bool restore_start_state(const std::set<std::uint32_t>& /*databases*/) { return false; }
 };

@@ -72,7 +72,8 @@ public:
 private:
     struct Client {
         std::uint32_t database = 0;
-        /// Sent again when the client moves to the instance of another database.
+        /// The client's HELLO and CLIENT SETNAME commands. Each database is a separate instance of
+        /// the model, so they are replayed after a SELECT.
         std::map<std::string, Words> greetings = {};
     };
 
@@ -85,7 +86,8 @@ private:
     resp::Endpoint& database(std::uint32_t number) {
         if (const auto found = databases_.find(number); found != databases_.end())
             return found->second;
-        // A failover must be able to take back any record, however far the clock has advanced.
+        // Keep the whole write log, because a failover must be able to undo any write, however far
+        // the clock has advanced.
         resp::Settings settings;
         settings.server.retained_time = std::chrono::hours{24 * 365 * 100};
         settings.server.retained_records = 100'000'000;
@@ -106,7 +108,7 @@ private:
         Response reply;
         for (const auto& [to, bytes] : traffic.sent)
             if (to == session) reply.bytes += bytes;
-        // No bytes at all means that another client has killed this one.
+        // An empty reply means that another client has killed this connection.
         reply.closes = reply.bytes.empty() || std::ranges::count(traffic.closed, session) > 0;
         return reply;
     }

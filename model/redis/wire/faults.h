@@ -19,8 +19,9 @@ inline constexpr WorkerFault memory_full = {.name = "memory full",
                                             .sentence = "the broker's memory is full at {}",
                                             .before =
                                                 [](FaultControls& controls) {
-                                                    // Long enough for a retry to fail too. Workers
-                                                    // that retry at once reach the steps.
+                                                    // The fault lasts 250 ms, so that a retry fails
+                                                    // too. It ends after 10 steps if a worker
+                                                    // retries without a pause.
                                                     controls.inject_for(
                                                         std::chrono::milliseconds{250}, 10);
                                                     controls.disturb();

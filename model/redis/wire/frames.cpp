@@ -8,7 +8,8 @@
 namespace redeliver::model::redis::wire {
 namespace {
 
-/// Walks over one reply and returns its size, or 0 if it is incomplete.
+/// Parses one reply and returns its size, or 0 if it is incomplete. Appends the reply's strings to
+/// `strings`, unless that is null.
 std::size_t walk(std::string_view bytes, std::vector<std::string>* strings) {
     std::size_t at = 0;
     for (std::int64_t missing = 1; missing > 0; --missing) {

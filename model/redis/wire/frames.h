@@ -8,13 +8,13 @@
 
 #include "model/redis/resp/request_reader.h"
 
-/// Redis for real workers: the `Server` of the trial loop, in front of the model or a real
-/// server.
+/// Redis for `redeliver test`: the `Server` that real workers connect to. It passes their commands
+/// to the built-in model or to a real Redis server.
 namespace redeliver::model::redis::wire {
 
 using resp::Words;
 
-/// A request as clients send it.
+/// Encodes a command as clients send it: as a RESP array of bulk strings.
 std::string encode(const Words& words);
 
 /// The size of the first reply in `bytes`, or 0 if it is incomplete.

@@ -10,20 +10,20 @@ namespace redeliver::model::redis::wire {
 
 struct ExecutedCommand {
     std::uint32_t database = 0;
-    /// The first is in upper case.
+    /// The command's name, in upper case, and then its arguments.
     Words words = {};
 };
 
-/// Follows what happens to the data of a `RedisProtocol`.
+/// Gets notified of the commands, rollbacks and clock rewinds of a `RedisProtocol`.
 class DataObserver {
 public:
     virtual ~DataObserver() = default;
 
-    /// The commands of one request. A transaction or a script gives those that it has run.
+    /// Called after each request. For a transaction or a script, `commands` are those that it ran.
     virtual void executed(const std::vector<ExecutedCommand>& commands, bool changed_data) = 0;
-    /// Recent commands were taken back.
+    /// Called after a rollback to the checkpoint has undone the recent commands.
     virtual void rolled_back() {}
-    /// The clock was set back, and with it the time at which each key expires.
+    /// Called when the clock is set back. The expiry time of every key moves back by as much.
     virtual void rewound(Milliseconds /*distance*/) {}
 };
 

@@ -8,7 +8,8 @@
 namespace redeliver::model::redis::wire {
 namespace {
 
-/// An entry is settled only when every group has settled it.
+/// Merges one group's view of an entry into `item`. The entry ends up `settled` only if every group
+/// has acknowledged it.
 void track_delivery(const GroupSnapshot& group, EntryId id, Item& item) {
     const auto row = std::ranges::find(group.pending, id, &PendingSnapshot::id);
     if (row != group.pending.end()) {

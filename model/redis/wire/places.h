@@ -19,12 +19,12 @@ struct ReadGroup {
     friend auto operator<=>(const ReadGroup&, const ReadGroup&) = default;
 };
 
-/// The `Item::id` of a stream entry. Entries of two streams often have the same entry id, because
-/// the clock stands still.
+/// Returns the `Item::id` of a stream entry. It includes the database and the stream, because
+/// entries of two streams often get the same entry id while the test's clock is stopped.
 std::string item_id(std::uint32_t database, const std::string& stream, const std::string& entry);
 
-/// Adds one place for each key of a database. Only the groups in `read` give entries a state:
-/// another group belongs to a service that is not being tested.
+/// Appends one Place for each key of a database. Only the groups in `read` decide whether an entry
+/// is unread, delivered or acknowledged. Other groups belong to services that are not under test.
 void add_places(std::uint32_t database, const Snapshot& data, const std::set<ReadGroup>& read,
                 WallMillis now, std::vector<Place>& places);
 

@@ -15,7 +15,7 @@ namespace {
 constexpr std::string_view tls_handshake = "\x16\x03";
 constexpr const char* ok = "+OK\r\n";
 
-/// `(integer) 1`, `(nil)`, or the strings of the reply.
+/// Formats a reply for reports: `(integer) 1`, `(error) …`, `(nil)`, or the reply's strings.
 std::string reply_line(const Response& reply) {
     const std::string_view bytes = reply.bytes;
     if (bytes.empty()) return {};
@@ -108,7 +108,7 @@ void RedisProtocol::execute(ConnectionId connection) {
     Client& client = clients_.at(connection);
     const Client::Replies replies = client.replies;
     if (replies == Client::Replies::skip_next) client.replies = Client::Replies::on;
-    // Each count costs a round trip to a real server.
+    // Avoid calls of `changes` where possible: each costs a round trip to a real server.
     const bool only_reads =
         backend_->is_real() && (is_read_only(client.request.name) ||
                                 (client.pop && client.request.role != Request::Role::ordinary));
@@ -171,7 +171,8 @@ Response RedisProtocol::call(ConnectionId connection, Client& client) {
     return backend_->call(connection, client.words);
 }
 
-/// Nothing for a command that the backend can execute as it is.
+/// Handles the commands that concern the connection, such as AUTH and SELECT. Returns the reply, or
+/// nothing if the backend must still execute the command. May rewrite `client.words` first.
 std::optional<Response> RedisProtocol::call_about_connection(ConnectionId connection,
                                                              Client& client) {
     Words& words = client.words;
@@ -188,7 +189,8 @@ std::optional<Response> RedisProtocol::call_about_connection(ConnectionId connec
         client.database = database_for(number);
         words[1] = std::to_string(client.database);
     } else if (name == "CLIENT REPLY" && words.size() == 3) {
-        // The backend must answer every command, or nobody would know when it has finished.
+        // Handle CLIENT REPLY here. The backend must keep replying to every command, or we could
+        // not tell when a command has finished.
         const std::string mode = upper_case(words[2]);
         client.replies = mode == "OFF"    ? Client::Replies::off
                          : mode == "SKIP" ? Client::Replies::skip_next
@@ -210,7 +212,8 @@ std::optional<Response> RedisProtocol::call_about_connection(ConnectionId connec
     return {};
 }
 
-/// Numbers that a default server has stay as they are, because scripts may use them too.
+/// Maps a client's database number to the backend's. 0 to 15, which a default Redis has, are kept,
+/// because scripts may select them too. Larger numbers get the next free database.
 std::uint32_t RedisProtocol::database_for(std::int64_t number) {
     constexpr std::uint32_t default_count = 16;
     auto database = static_cast<std::uint32_t>(number);
@@ -255,7 +258,9 @@ void RedisProtocol::data_changed() {
     changes_.reset();
 }
 
-/// A real server's snapshot has no times that are relative to the clock.
+/// Whether the cached snapshots are still valid after the clock has moved, because no key has
+/// expired. This works only with a real server, whose snapshots have no times relative to the
+/// clock.
 bool RedisProtocol::is_unchanged_by_time() const {
     const auto last = [now = to_millis(now_)](const auto& keys) {
         return std::ranges::all_of(keys, [&](const auto& key) {
@@ -336,12 +341,13 @@ Item RedisProtocol::publish(const MessageFields& fields, const std::string& inpu
 }
 
 void RedisProtocol::set_time(sim::WallTime now) {
-    // A running clock is set all the time. Reading all data again each time would be too slow.
+    // While the clock runs, this is called very often. Reading all data again each time would be
+    // too slow, so the caches stay valid for 20 ms.
     constexpr std::chrono::milliseconds resolution{20};
     now_ = now;
     backend_->set_time(now);
     if (std::chrono::abs(now - cached_at_) < resolution) return;
-    // Time alone fills no list.
+    // A blocked pop (such as BLPOP) needs no new prediction, because time alone cannot fill a list.
     for (auto& [id, client] : clients_)
         if (client.pop && client.request.role == Request::Role::waiting &&
             client.predicted_for == version_)

@@ -15,17 +15,18 @@
 
 namespace redeliver::model::redis::wire {
 
-/// Redis as the trial loop sees it. It accepts any user, password and database number.
+/// The Redis server that workers connect to in `redeliver test`. It accepts any user, password and
+/// database number.
 ///
-/// No command blocks in the backend. A blocking read stays a waiting request until it has something
-/// to return, so the loop decides which worker gets a message, and no timeout depends on the
-/// broker's stopped clock.
+/// No command blocks in the backend. Instead, this class holds a blocking read as a waiting request
+/// until there is something to return. So the trial loop decides which worker gets a message, and
+/// no timeout depends on the backend's clock, which is stopped.
 class RedisProtocol final : public model::Server, public Inbox {
 public:
     struct Options {
         /// Where `publish` puts messages. By default, the first stream that a worker reads.
         std::optional<std::string> stream = {};
-        /// False if a command of the user publishes the messages.
+        /// False if the user's own command (`--publish`) publishes the messages.
         bool publishes = true;
     };
 
@@ -74,11 +75,11 @@ public:
     void clear(const std::vector<Place>& places) override;
     void reset() override;
 
-    /// The observer is called for as long as it lives.
+    /// Registers an observer, which is notified until it is destroyed.
     void add_observer(std::weak_ptr<DataObserver> observer) {
         observers_.push_back(std::move(observer));
     }
-    /// Only for reading.
+    /// Use the backend only to read data. A write would bypass this class's caches.
     Backend& backend() { return *backend_; }
     const std::set<std::uint32_t>& databases() const { return databases_; }
     WallMillis now() const { return to_millis(now_); }
@@ -91,7 +92,7 @@ private:
     /// The commands between MULTI and EXEC.
     struct Transaction {
         std::vector<std::string> commands = {};
-        /// Their shapes, texts and ids together.
+        /// The combined shapes, texts and item ids of the queued commands.
         Request parts = {};
         std::vector<ExecutedCommand> queued = {};
     };
@@ -104,10 +105,11 @@ private:
         std::uint32_t database = 0;
         bool speaks_resp3 = false;
         Replies replies = Replies::on;
-        /// The answer to its CLIENT ID, by which another client can unblock it.
+        /// The reply to the client's CLIENT ID. Another client can pass it to CLIENT UNBLOCK.
         std::optional<std::int64_t> id = {};
         std::optional<Transaction> transaction = {};
-        /// A command that a real server may know, and the built-in one does not.
+        /// The client's last command that the built-in Redis does not know. A real server may know
+        /// it.
         std::string unknown_command = {};
 
         // The current request. `words` is empty if there is none.
@@ -116,12 +118,12 @@ private:
         std::optional<StreamRead> read = {};
         std::optional<BlockingPop> pop = {};
         bool is_unblocked = false;
-        /// The `version_` for which `request` was predicted.
+        /// The `version_` at which `predict` last worked out what the request would return.
         std::optional<std::uint64_t> predicted_for = {};
         std::optional<Response> reply = {};
     };
 
-    // requests.cpp: what a request is, and what it would do now.
+    // Defined in requests.cpp. These classify a request and predict its result.
     void describe(Client& client);
     void describe_script(const Words& words, Request& request);
     void describe_stream_command(Client& client);
@@ -146,21 +148,23 @@ private:
     std::set<std::uint32_t> databases_ = {0};
     /// The backend's database for each large number that a client has selected.
     std::map<std::int64_t, std::uint32_t> renumbered_;
-    /// Sources by their SHA-1.
+    /// The source code of the Lua scripts, keyed by SHA-1.
     std::map<std::string, std::string> scripts_;
     std::set<ReadGroup> read_groups_;
     std::set<std::pair<std::uint32_t, std::string>> queues_;
     std::optional<ReadGroup> source_;
     bool creates_group_ = false;
 
-    /// Increases whenever the data or the clock has changed enough to drop what is cached below.
+    /// Incremented when the data changes or the clock moves far enough. That invalidates the caches
+    /// below.
     std::uint64_t version_ = 0;
     sim::WallTime cached_at_{};
     std::map<std::uint32_t, Snapshot> snapshots_;
     std::optional<std::vector<Place>> places_;
-    /// A real server's count of changes after the last command, unless it may have moved since.
+    /// The cached result of `Backend::changes` after the last command. Empty if it may be stale.
     std::optional<std::uint64_t> changes_;
-    /// A client has named a command that lets a field of a hash expire. Snapshots do not show when.
+    /// Whether a command or script may have set an expiry on a hash field, as HEXPIRE does.
+    /// Snapshots do not show those expiry times.
     bool may_fields_expire_ = false;
 
     std::set<std::string> notes_;

@@ -7,7 +7,7 @@
 namespace redeliver::model::redis::wire {
 namespace {
 
-/// Keeps arithmetic on times far from overflow.
+/// Times from clients are capped at this value, so that arithmetic on them cannot overflow.
 constexpr std::int64_t longest_ms = std::int64_t{1} << 40U;
 
 std::optional<std::int64_t> whole_number(const std::string& word) {

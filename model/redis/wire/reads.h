@@ -15,7 +15,7 @@
 /// because a real server may know newer options.
 namespace redeliver::model::redis::wire {
 
-/// How long a command blocks: 0 means for ever.
+/// How long a command blocks. 0 means forever.
 using BlockTime = std::chrono::milliseconds;
 
 /// XREAD or XREADGROUP.
@@ -33,23 +33,24 @@ struct StreamRead {
     Words without_block = {};
 };
 
-/// Nothing for other commands, and for one that the server will refuse.
+/// Parses XREAD or XREADGROUP. Returns nothing for another command, or if the syntax is invalid.
 std::optional<StreamRead> parse_stream_read(const Words& words);
 
-/// BLPOP and its relatives.
+/// A blocking pop from a list or sorted set, such as BLPOP, BLMOVE or BZPOPMIN.
 struct BlockingPop {
     std::vector<std::string> keys = {};
     BlockTime block{};
 };
 std::optional<BlockingPop> parse_blocking_pop(const Words& words);
 
-/// Entries, each with the key of its stream.
+/// A list of stream entries, each as the stream's key and the entry's id.
 using Entries = std::vector<std::pair<std::string, EntryId>>;
 
-/// What XREADGROUP would return now. Nothing if it would fail, because a group is missing.
+/// Predicts the entries that XREADGROUP would return now. Returns nothing if the command would fail
+/// because a group is missing.
 std::optional<Entries> entries_read(const StreamRead& read, const Snapshot& data, WallMillis now);
 
-/// The same for XCLAIM and XAUTOCLAIM.
+/// Like `entries_read`, but predicts the entries that XCLAIM or XAUTOCLAIM would return.
 std::optional<Entries> entries_claimed(const Words& words, const Snapshot& data, WallMillis now);
 
 /// Null if the stream or the group does not exist.

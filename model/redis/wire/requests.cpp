@@ -1,4 +1,5 @@
-// What a Redis request is, and what it would do if it were executed now.
+// Classifies Redis requests for the trial loop, and predicts what each would return if executed
+// now.
 
 #include <algorithm>
 #include <array>
@@ -66,8 +67,8 @@ void RedisProtocol::describe(Client& client) {
     client.pop = parse_blocking_pop(words);
     if (client.pop)
         for (const std::string& key : client.pop->keys) queues_.emplace(client.database, key);
-    // Celery and Sidekiq list their queues in another order each time, which must not rename the
-    // step.
+    // Name the step after the alphabetically first key. Celery and Sidekiq shuffle their queues in
+    // each request, and the step's name must stay the same.
     if (client.pop && !client.pop->keys.empty() && request.target == client.pop->keys.front()) {
         request.target = std::ranges::min(client.pop->keys);
         if (request.target != words[1]) request.former_names.push_back(command + " " + words[1]);
@@ -78,7 +79,7 @@ void RedisProtocol::describe(Client& client) {
     describe_stream_command(client);
     if (!client.transaction) return;
 
-    // Nothing happens before EXEC, so EXEC is the step for all that was queued.
+    // Queued commands have no effect before EXEC, so the whole transaction is one step at EXEC.
     Request& parts = client.transaction->parts;
     if (command == "EXEC") {
         request.name = transaction_name(client.transaction->commands);
@@ -124,7 +125,7 @@ void RedisProtocol::describe_script(const Words& words, Request& request) {
         if (!is_hash) load(words[1]);
         const auto known = scripts_.find(is_hash ? upper_case(words[1]) : "");
         if (is_hash && known == scripts_.end()) {
-            // The server answers NOSCRIPT. The step is the client's next attempt.
+            // The server will answer NOSCRIPT, so this is not a step. The client's retry will be.
             request.role = Role::setup;
             return;
         }
@@ -166,7 +167,7 @@ void RedisProtocol::describe_stream_command(Client& client) {
         request.idle_threshold = Milliseconds(leading_number(words[4]));
     } else if (name == "XPENDING") {
         request.role = Role::empty_poll;
-        // The short form shows no single entry.
+        // The summary form of XPENDING has only counts, and lists no entries.
         request.meaning = words.size() > 3 ? Meaning::lists_pending : Meaning::claims;
         if (words.size() > 4 && upper_case(words[3]) == "IDLE" && leading_number(words[4]) > 0)
             request.idle_threshold = Milliseconds(leading_number(words[4]));
@@ -191,7 +192,8 @@ void RedisProtocol::predict(Client& client) {
     if (client.pop) {
         Words exists = {"EXISTS"};
         append(exists, client.pop->keys);
-        // The model has no such commands, and must say so at once.
+        // The built-in Redis has no blocking pops. Execute the command at once, so that the client
+        // gets the error instead of blocking.
         finds_something =
             !backend_->is_real() || integer_in(backend_->ask(client.database, exists)) > 0;
         block = client.pop->block;
@@ -225,12 +227,14 @@ void RedisProtocol::predict(Client& client) {
     request.timeout = block == BlockTime(0) ? std::nullopt : block;
 }
 
-/// The first group that a worker reads gets the messages.
+/// Records that a worker reads this group. The first suitable group becomes `source_`, whose stream
+/// gets the test's messages. Creates that group if the workers do not.
 void RedisProtocol::learn_group(const ReadGroup& group) {
     if (read_groups_.insert(group).second) data_changed();
     if (!options_.publishes || (options_.stream && group.stream != *options_.stream)) return;
     const bool exists = find_group(data(group.database), group.stream, group.group) != nullptr;
-    // Workers that usually create the group get no help if a fault keeps them from it.
+    // Create the group only if it was missing at the first read. If the workers normally create it
+    // and a fault prevents that, creating it here would hide their bug.
     if (!source_) creates_group_ = !exists;
     if (!source_) source_ = group;
     if (*source_ != group || exists || !creates_group_) return;

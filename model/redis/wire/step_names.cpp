@@ -14,7 +14,7 @@ namespace {
 
 bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 
-/// The runs of letters in a text.
+/// Splits a text into words. Any character that is not a letter is a separator.
 std::vector<std::string> words_in(std::string_view text) {
     std::vector<std::string> words;
     for (std::size_t at = 0; at < text.size(); ++at) {
@@ -25,7 +25,7 @@ std::vector<std::string> words_in(std::string_view text) {
     return words;
 }
 
-/// As many words as fit, each with a space before it.
+/// Joins as many words as fit into `width`, each with a space before it.
 std::string first_words(const std::vector<std::string>& words, std::size_t width) {
     std::string text;
     for (const std::string& word : words) {
@@ -44,7 +44,7 @@ std::string in_brackets(const std::vector<std::string>& words) {
     return fmt::format(" ({}{})", shown.substr(1), is_cut ? " ..." : "");
 }
 
-/// Without repeats, and without reads unless there is nothing else.
+/// Returns the distinct commands. Read-only ones are left out, unless all are read-only.
 std::vector<std::string> main_commands(const std::vector<std::string>& commands) {
     const bool has_writes = !std::ranges::all_of(commands, is_read_only);
     std::vector<std::string> distinct;
@@ -70,7 +70,8 @@ std::vector<std::string> title_of(std::string_view source) {
     return words_in(line);
 }
 
-/// The names in `redis.call('NAME', ...)`, also when the function has another name.
+/// Returns the commands that a script calls as `redis.call('NAME', ...)`. Any function whose name
+/// ends in `call` counts, such as `pcall` or `rcall`.
 std::vector<std::string> commands_called_by(std::string_view source) {
     std::vector<std::string> commands;
     const std::string text = upper_case(source);

@@ -6,16 +6,16 @@
 
 #include "model/redis/wire/frames.h"
 
-/// Names of Redis requests that a person recognises in a table of steps.
+/// Gives Redis requests the readable step names that reports show.
 namespace redeliver::model::redis::wire {
 
-/// `XACK`, `XGROUP CREATE`
+/// Returns the command's name in upper case, with its subcommand if any: `XACK`, `XGROUP CREATE`.
 std::string command_name(const Words& words);
 
 /// Whether the command only reads. Unknown commands count as writes.
 bool is_read_only(std::string_view command);
 
-/// `EXEC (ZADD HSET)`, by the names of the queued commands.
+/// Names a transaction after its queued commands, as in `EXEC (ZADD HSET)`.
 std::string transaction_name(const std::vector<std::string>& queued);
 
 /// Names a call of a Lua script. In order of preference: by its first comment unless that is a
@@ -23,7 +23,8 @@ std::string transaction_name(const std::vector<std::string>& queued);
 /// by the commands with which it writes (`EVAL (LREM ZADD)`).
 std::string script_name(std::string_view source, const Words& call);
 
-/// The name that released versions used: `EVAL` and the first words of the source.
+/// Returns the name that earlier releases gave a script, which stored files may still use: `EVAL`
+/// and the first words of the source.
 std::string former_script_name(std::string_view source);
 
 }  // namespace redeliver::model::redis::wire
