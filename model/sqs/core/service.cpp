@@ -127,7 +127,8 @@ std::vector<StoredMessage> Service::receive(const std::string& queue, const Rece
         StoredMessage stored = source.remove(id);
         record(Event::Kind::dead_lettered, queue, stored);
         stored.source_queue = queue;
-        // A standard queue keeps the time of the send, so a dead letter can expire early.
+        // A standard queue keeps the original send time, so a dead letter's retention can end
+        // early.
         if (source.settings.is_fifo) stored.sent_at = now_;
         queues_.at(source.settings.dead_letter_queue).add(std::move(stored), now_, {});
     }
@@ -177,9 +178,10 @@ VisibilityChange Service::change_visibility(const std::string& queue, Receipt re
     if (entry == nullptr || is_outdated(queue, receipt)) return VisibilityChange::no_such_message;
     if (now_ + timeout > entry->payload.last_received_at + max_visibility_timeout)
         return VisibilityChange::too_long;
+    // A message that is visible again gets a new lease, which must not count as a delivery.
     if (entry->lease)
         source.messages_.extend(entry->number, now_ + timeout);
-    else if (timeout > sim::Duration{})  // The new lease is no delivery.
+    else if (timeout > sim::Duration{})
         --source.messages_.lease(entry->number, {entry->payload.last_consumer, now_ + timeout})
               .deliveries;
     if (timeout == sim::Duration{}) advance(now_);

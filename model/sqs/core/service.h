@@ -20,11 +20,11 @@
 /// a message twice only if the caller asks for that.
 namespace redeliver::model::sqs {
 
-/// Counts from 1 across all queues. A message keeps it in a dead-letter queue.
+/// Message ids count from 1 across all queues. A message keeps its id in a dead-letter queue.
 using MessageId = std::uint64_t;
 
 inline constexpr std::size_t max_batch_size = 10;
-/// Counted from the receive, however often the timeout is extended.
+/// The longest time that a message can stay invisible after a receive, including all extensions.
 inline constexpr std::chrono::hours max_visibility_timeout{12};
 inline constexpr std::chrono::minutes deduplication_interval{5};
 
@@ -38,9 +38,9 @@ using MessageAttributes = std::map<std::string, MessageAttribute>;
 struct Message {
     std::string body = {};
     MessageAttributes attributes = {};
-    /// MessageGroupId. Only a FIFO queue looks at it.
+    /// MessageGroupId. Only FIFO queues use it.
     std::string group = {};
-    /// Only a FIFO queue looks at it. A message without one is never a duplicate.
+    /// MessageDeduplicationId. Only FIFO queues use it. A message without one is never a duplicate.
     std::string deduplication_id = {};
     /// The system attribute AWSTraceHeader.
     std::string trace_header = {};
@@ -51,9 +51,10 @@ struct QueueSettings {
     sim::Duration visibility_timeout = std::chrono::seconds{30};
     sim::Duration delay = {};
     sim::Duration retention = std::chrono::days{4};
-    /// DeduplicationScope is `messageGroup`.
+    /// Whether DeduplicationScope is `messageGroup` instead of `queue`.
     bool deduplicates_by_group = false;
-    /// The redrive policy. It has no effect while no queue has this name.
+    /// This and `max_receive_count` are the redrive policy. It has no effect while no queue has
+    /// this name.
     std::string dead_letter_queue = {};
     std::uint32_t max_receive_count = 10;
 };
@@ -67,7 +68,7 @@ struct StoredMessage {
     std::uint64_t last_consumer = 0;
     /// ApproximateReceiveCount, which includes the receives from earlier queues.
     std::uint32_t receive_count = 0;
-    /// The queue that has moved it here as a dead letter, if any.
+    /// For a dead letter, the queue that it came from. Empty for other messages.
     std::string source_queue = {};
 };
 
@@ -82,9 +83,9 @@ struct Event {
         sent,
         deduplicated,  ///< A send was dropped. `id` is the earlier message.
         received,
-        visible_again,  ///< Its visibility timeout has ended.
+        visible_again,  ///< The message's visibility timeout has ended.
         deleted,
-        dead_lettered,  ///< `queue` is the queue that it has left.
+        dead_lettered,  ///< `queue` is the source queue, not the dead-letter queue.
         expired,        ///< The retention period has ended.
         purged
     };
@@ -98,9 +99,9 @@ struct Event {
 
 struct Receive {
     std::size_t max_messages = 1;
-    /// The queue's own, if not given.
+    /// Overrides the queue's visibility timeout, if given.
     std::optional<sim::Duration> visibility_timeout = {};
-    /// The caller's number for the consumer. It becomes the holder of the leases.
+    /// An id for the consumer, chosen by the caller. It is stored as the holder of the leases.
     std::uint64_t consumer = 0;
 };
 
@@ -118,7 +119,7 @@ public:
 
 private:
     friend class Service;
-    /// The group, if the scope is the group, and the deduplication id.
+    /// The message group (empty unless `deduplicates_by_group`) and the deduplication id.
     using DeduplicationKey = std::pair<std::string, std::string>;
 
     void add(StoredMessage stored, sim::WallTime now, sim::Duration delay);
@@ -127,17 +128,18 @@ private:
     Messages messages_;
     std::map<MessageId, queue::MessageNumber> numbers_;
     std::set<std::pair<sim::WallTime, MessageId>> by_age_;
-    /// The groups of a FIFO queue, and the oldest message of each.
+    /// The messages of each group of a FIFO queue. `group_heads_` has the oldest of each group.
     std::map<std::string, std::set<queue::MessageNumber>> groups_;
     std::set<queue::MessageNumber> group_heads_;
-    /// Of the latest messages that have left a FIFO queue: the last receipt that had expired.
+    /// For the latest messages that have left a FIFO queue: the receive count of the last receipt
+    /// that had expired. `has_expired` needs it after the message is gone.
     std::map<MessageId, std::uint32_t> expired_receipts_;
     std::map<DeduplicationKey, MessageId> recently_sent_;
     std::deque<std::pair<sim::WallTime, DeduplicationKey>> deduplication_ends_;
 };
 
-/// All queues of one account. Time passes only in `advance`, so call that first. A queue that a
-/// call names must exist, and the caller checks the limits of arguments.
+/// All queues of one account. Time passes only in `advance`, so call that first. Any queue that you
+/// name must exist, and you must check the limits of arguments yourself.
 class Service {
 public:
     /// Creates the queue, or replaces the settings of one that exists. `is_fifo` must not change.
@@ -151,8 +153,8 @@ public:
     /// When the next delay or visibility timeout ends.
     std::optional<sim::WallTime> next_deadline() const;
 
-    /// A FIFO queue drops a duplicate, and returns the id of the earlier message. `delay` replaces
-    /// the queue's own.
+    /// Sends a message and returns its id. A FIFO queue drops a duplicate, and returns the id of
+    /// the earlier message. `delay` overrides the queue's delay.
     MessageId send(const std::string& queue, Message message,
                    std::optional<sim::Duration> delay = {});
 
@@ -160,17 +162,18 @@ public:
         std::vector<MessageId> received = {};
         std::vector<MessageId> dead_lettered = {};
     };
-    /// What `receive` would do now.
+    /// Returns which messages `receive` would deliver or dead-letter now, and changes nothing.
     Preview preview(const std::string& queue, std::size_t max_messages) const;
 
-    /// A short poll. Redrive is lazy: a message that has had its `max_receive_count` receives moves
-    /// to the dead-letter queue only when another receive comes across it. A FIFO queue gives as
-    /// many messages of one group as it can, and none of a group whose oldest is in flight.
-    /// The receipt of each is `{id, receive_count}`.
+    /// A short poll. Redrive is lazy: a message that was received `max_receive_count` times moves
+    /// to the dead-letter queue only when another receive finds it. A FIFO queue returns as many
+    /// messages of one group as it can, and skips a group whose oldest message is in flight. The
+    /// receipt of each returned message is `{id, receive_count}`.
     std::vector<StoredMessage> receive(const std::string& queue, const Receive& command);
 
-    /// Returns whether the message was there. SQS reports success in both cases. With an outdated
-    /// receipt SQS "might not" delete. This does, so skip the call to get the other outcome.
+    /// Deletes a message, and returns whether it was in the queue. SQS reports success in both
+    /// cases. AWS says that a delete with an outdated receipt "might not" work. This function
+    /// always deletes, so skip the call to simulate the other outcome.
     bool delete_message(const std::string& queue, Receipt receipt);
     /// Whether the message is still there, and has been received again since this receipt.
     bool is_outdated(const std::string& queue, Receipt receipt) const;
@@ -188,7 +191,8 @@ public:
     void purge(const std::string& queue);
     void forget_deduplication_ids(const std::string& queue);
 
-    /// What has happened since the last call, in order. Call it regularly, because events add up.
+    /// Returns the events since the last call, in order. Call it regularly, or they pile up in
+    /// memory.
     std::vector<Event> take_events() { return std::exchange(events_, {}); }
 
 private:

@@ -18,7 +18,8 @@ const PartInfo& sqs_part();
 struct QueueOptions {
     std::string name;
     QueueSettings settings = {};
-    /// Whether a trial waits for its messages. By default it does, except in a dead-letter queue.
+    /// Whether a trial waits until this queue is empty. By default it does, except for a
+    /// dead-letter queue.
     std::optional<bool> is_awaited = {};
 };
 
@@ -37,7 +38,7 @@ private:
 
     void advance() final;
     std::optional<sim::WallTime> next_deadline() const final { return core_.next_deadline(); }
-    /// Records the core's events, which a request of this node has caused.
+    /// Records the events of `core_` as steps. `client` is the node whose request caused them.
     void record_events(sim::NodeId client);
     bool is_awaited(const std::string& queue) const;
 
@@ -50,8 +51,8 @@ private:
     sim::OperationKind change_ = world().operation("ChangeMessageVisibility");
 };
 
-/// The client of one queue, for the actor that made it. It does not retry: each call returns false
-/// or nothing if it fails or gets no reply.
+/// An SQS client for one queue, to be used by the actor that created it. It does not retry: a call
+/// that fails or gets no reply returns false, or no messages.
 class Client {
 public:
     /// Throws std::logic_error if there is no such queue.
@@ -62,8 +63,8 @@ public:
     /// A long poll for up to 10 messages.
     std::vector<Received> receive(std::size_t max_messages = 1,
                                   sim::Duration wait = std::chrono::seconds{20});
-    /// It succeeds, and deletes nothing, if the message has been received again since. A FIFO
-    /// queue refuses it once the visibility timeout has ended.
+    /// If the message has been received again since, the call succeeds but deletes nothing. On a
+    /// FIFO queue, it fails once the visibility timeout has ended.
     bool delete_message(const Received& message);
     bool change_visibility(const Received& message, sim::Duration timeout);
 

@@ -19,7 +19,7 @@ std::string queue_url(const std::string& host, const std::string& queue);
 std::string queue_arn(const std::string& queue);
 
 struct Call {
-    /// `SendMessage`
+    /// The name of the SQS action, such as `SendMessage`.
     std::string action = {};
     /// The host and port for queue URLs.
     std::string host = {};
@@ -27,18 +27,18 @@ struct Call {
     std::optional<std::string_view> fault = {};
 };
 
-/// The actions of SQS, from the JSON of a request to the JSON of its response. Members that take a
-/// request may throw ApiError.
+/// Implements the SQS actions: takes a request's JSON and returns the response's JSON. Members that
+/// take a request may throw ApiError.
 class Api {
 public:
-    /// Throws std::invalid_argument.
+    /// Throws std::invalid_argument if a queue in the options is invalid.
     explicit Api(Options options);
 
     Json execute(const Call& call, const Json& request);
 
-    /// The queue that `QueueUrl` names. In a test, this creates it if it is unknown.
+    /// Returns the name of the queue in `QueueUrl`. In a test, an unknown queue is created.
     std::string queue_in(const Json& request);
-    /// Nothing unless `ReceiptHandle` is a handle of this queue.
+    /// Decodes the entry's `ReceiptHandle`. Returns nothing if it is not a handle of this queue.
     static std::optional<Receipt> receipt_in(const Json& entry, const std::string& queue);
 
     struct Poll {
@@ -53,10 +53,11 @@ public:
     /// The first queue of the options, or the default queue.
     const std::string& first_queue() const { return first_queue_; }
     const std::set<std::string>& created_on_first_use() const { return created_on_first_use_; }
-    /// Leaves only the queues of the options, without messages.
+    /// Deletes all queues and messages, and creates the queues of the options again.
     void reset();
 
-    /// The clock that clients see can be moved back, and the service's own clock cannot.
+    /// Clients see the service's clock plus an offset. `rewind` changes only the offset, because
+    /// the service's own clock cannot go back.
     void set_time(sim::WallTime now);
     void rewind(sim::WallTime now) { clock_offset_ = now - service.now(); }
     sim::WallTime shown(sim::WallTime time) const { return time + clock_offset_; }
@@ -94,14 +95,17 @@ private:
     Options options_;
     std::string first_queue_;
     std::map<std::string, QueueDetails> details_;
-    /// The attributes that the options give. In a test they win over a worker's CreateQueue.
+    /// The queue attributes from the options. In a test they override those of a worker's
+    /// CreateQueue.
     std::map<std::string, QueueAttributes> chosen_;
     std::set<std::string> created_on_first_use_;
     /// Messages that the fault `delivered_twice` will deliver again, even after a delete.
     std::set<MessageId> owed_duplicates_;
-    /// At least the bytes in all queues. It is corrected when it reaches the limit.
+    /// An upper bound on the bytes in all queues. It is recomputed when it reaches the memory
+    /// limit.
     std::size_t claimed_memory_ = 0;
-    /// The messages in `claimed_memory_`. If the queues hold as many, it is exact.
+    /// The number of messages that `claimed_memory_` counts. If the queues still hold that many,
+    /// the byte count is exact.
     std::size_t claimed_messages_ = 0;
     sim::Duration clock_offset_ = {};
     /// Makes message ids differ between runs, because a worker may have stored earlier ones.

@@ -44,7 +44,7 @@ void add_message_attributes(Json& message, MessageAttributes attributes,
     }
 }
 
-/// With an estimate of the entries that the service keeps for it and for its attributes.
+/// Estimates the memory that a stored message takes, including the service's bookkeeping.
 std::size_t memory_of(const Message& message) {
     constexpr std::size_t per_message = 1024;
     constexpr std::size_t per_attribute = 128;
@@ -88,7 +88,7 @@ Json Api::execute_batch(const Call& call, const std::string& queue, const Json& 
     for (const Json& entry : entries) try {
             if (call.action == "SendMessageBatch") bytes += size_of(message_in(entry));
         } catch (const ApiError&) {
-            continue;  // This entry fails alone, below.
+            continue;  // The loop below reports this error, for this entry only.
         }
     if (bytes > max_message_bytes)
         throw ApiError("BatchRequestTooLong", "The messages of a batch can hold at most 1 MiB.");
@@ -111,7 +111,7 @@ Json Api::execute_batch(const Call& call, const std::string& queue, const Json& 
                                           {"Code", error.code()},
                                           {"Message", error.what()}});
         }
-    // Some workers take any `Failed` for a failure, even an empty one.
+    // Omit empty lists, because some workers treat any `Failed` member as a failure.
     for (const char* const list : {"Successful", "Failed"})
         if (response[list].empty()) response.erase(list);
     return response;
@@ -150,7 +150,7 @@ void Api::claim_memory(const Message& message) {
                     claimed_memory_ += memory_of(entry.payload.message);
         }
     }
-    // SQS is never full. Throttling is how it refuses for now, and the SDKs back off and retry.
+    // Real SQS has no "queue full" error. Use throttling instead, so that SDKs back off and retry.
     if (!fits())
         throw ApiError("RequestThrottled",
                        fmt::format("The queues are at redeliver's limit of {} bytes: delete "

@@ -18,12 +18,12 @@ constexpr std::size_t max_queues = 1000;
 
 struct AttributeRule {
     std::string_view name;
-    /// Empty if a new queue does not have the attribute.
+    /// The default value. Empty if a new queue does not have the attribute.
     std::string_view initial = {};
-    /// The range of a number.
+    /// The allowed range of a numeric attribute.
     std::int64_t least = 0;
     std::int64_t most = 0;
-    /// The value besides `initial`, where there are only two.
+    /// For an attribute with only two allowed values, the one that is not `initial`.
     std::string_view alternative = {};
     bool needs_fifo = false;
 };
@@ -44,7 +44,7 @@ constexpr AttributeRule attribute_rules[] = {
      .initial = "queue",
      .alternative = "messageGroup",
      .needs_fifo = true},
-    // These are stored, and have no effect.
+    // The attributes from here on are stored, but have no effect.
     {.name = "FifoThroughputLimit",
      .initial = "perQueue",
      .alternative = "perMessageGroupId",
@@ -85,7 +85,8 @@ Redrive redrive_of(const std::string& policy) {
     return {arn.substr(arn.rfind(':') + 1), count};
 }
 
-/// The value as GetQueueAttributes returns it. An empty value removes the attribute.
+/// Validates an attribute, and returns its value as GetQueueAttributes shows it. An empty value
+/// removes the attribute.
 std::string normal_value(const std::string& queue, const std::string& name, std::string value) {
     const AttributeRule& rule = rule_of(name);
     if (value == "True" || value == "False") value = value == "True" ? "true" : "false";
@@ -146,7 +147,7 @@ void Api::reset() {
             add_queue_option(option);
         } catch (const ApiError& error) {
             std::string problem = error.what();
-            problem.pop_back();  // The full stop.
+            problem.pop_back();  // Remove the final period.
             throw std::invalid_argument(fmt::format("queue {}: {}", quote(option), problem));
         }
 }

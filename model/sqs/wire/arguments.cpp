@@ -51,7 +51,8 @@ bool is_decimal_number(std::string_view text) {
     double number = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
     return error == std::errc() && end == text.data() + text.size() &&
-           text.find_first_of("nN") == std::string_view::npos;  // Neither "nan" nor "inf".
+           // from_chars accepts "nan" and "inf", which both contain an n. Reject them.
+           text.find_first_of("nN") == std::string_view::npos;
 }
 
 MessageAttributes attributes_in(const Json& entry, const char* member_name) {

@@ -25,14 +25,14 @@ struct ApiError : std::runtime_error {
         : std::runtime_error(message), type(error_type) {}
 
     bool is_senders_fault() const { return std::string_view(type) != "InternalError"; }
-    /// The name that the query protocol had for it. SDKs still show that one.
+    /// The error's code in AWS's older query protocol. SDKs still show this code.
     std::string code() const;
 
-    /// `QueueDoesNotExist`
+    /// The error's name in the JSON protocol, such as `QueueDoesNotExist`.
     const char* type;
 };
 
-/// A member that is absent reads as empty, unless it is required.
+/// These read a member of a JSON object. A missing member reads as empty, unless it is required.
 std::string text_in(const Json& object, const char* name);
 std::string required_text_in(const Json& object, const char* name);
 std::vector<std::string> texts_in(const Json& object, const char* name);
@@ -42,16 +42,16 @@ std::optional<std::int64_t> number_in(const Json& object, const char* name, std:
 std::optional<std::chrono::seconds> seconds_in(const Json& object, const char* name,
                                                std::chrono::seconds most);
 
-/// The entries of a batch: 1 to 10, with distinct ids.
+/// Returns the entries of a batch request, after checking that there are 1 to 10 with distinct ids.
 const Json& entries_in(const Json& request);
 /// The message of a SendMessage, or of one entry of a batch.
 Message message_in(const Json& entry);
-/// What counts towards MaximumMessageSize.
+/// The size of a message as it counts towards MaximumMessageSize: its body and its attributes.
 std::int64_t size_of(const Message& message);
 
-/// Letters, digits and the characters in `others`, at least one and at most `longest`.
+/// Whether the text has 1 to `longest` characters, each a letter, a digit or one of `others`.
 bool is_name(std::string_view text, std::size_t longest, std::string_view others = "-_");
-/// Nothing unless all of the text is a decimal number.
+/// Parses a decimal integer. Returns nothing unless the whole text is one.
 std::optional<std::int64_t> number_of(std::string_view text);
 
 }  // namespace redeliver::model::sqs::wire

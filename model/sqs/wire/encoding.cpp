@@ -21,7 +21,8 @@ void append_big_endian(std::string& bytes, std::uint64_t number, int size) {
         bytes += static_cast<char>(number >> shift);
 }
 
-/// The constants of SHA-256: the first 32 fractional bits of a root of each of the first primes.
+/// Computes the constants of SHA-256: the first 32 fractional bits of the square root (degree 2) or
+/// cube root (degree 3) of each of the first `count` primes.
 std::vector<std::uint32_t> fractions_of_roots(std::size_t count, double degree) {
     std::vector<std::uint32_t> words;
     for (int number = 2; words.size() < count; ++number) {
@@ -41,13 +42,13 @@ std::string md5(std::string_view bytes) {
     hash.process_bytes(bytes.data(), bytes.size());
     boost::uuids::detail::md5::digest_type digest;
     hash.get_digest(digest);
-    // Four words that read as big-endian numbers, or 16 bytes in newer versions of Boost.
+    // Boost's digest is four words, to be printed big-endian, or 16 bytes in newer versions.
     std::string text;
     for (const auto part : digest) text += fmt::format("{:0{}x}", part, 2 * sizeof(part));
     return text;
 }
 
-// FIPS 180-4, section 6.2.
+// SHA-256 as specified in FIPS 180-4, section 6.2.
 std::string sha256(std::string_view bytes) {
     static const std::vector<std::uint32_t> constants = fractions_of_roots(64, 3);
     std::vector<std::uint32_t> hash = fractions_of_roots(8, 2);

@@ -17,7 +17,8 @@ std::string md5_of_attributes(const MessageAttributes& attributes);
 std::string to_base64(std::string_view bytes);
 std::optional<std::string> from_base64(std::string_view text);
 
-/// A client's text in quotes, cut and cleaned so that it fits into one line of a message.
+/// Quotes a client's text for a one-line error message. Cuts it at 80 bytes, and replaces all but
+/// printable ASCII with `?`.
 std::string quote(std::string_view text);
 
 }  // namespace redeliver::model::sqs::wire

@@ -34,7 +34,7 @@ inline constexpr WorkerFault blocked = {
     .sentence = "SQS throttles all requests for 3 s, starting with {}",
     .before =
         [](FaultControls& controls) {
-            // Workers that retry at once reach the steps.
+            // The fault lasts 3 s. It ends after 20 steps if a worker retries without a pause.
             controls.inject_for(std::chrono::seconds{3}, 20);
             controls.disturb_all();
             controls.allow_exits();

@@ -21,10 +21,11 @@ constexpr std::string_view target_prefix = "AmazonSQS.";
 constexpr http::ReaderOptions reader_options = {
     .server = "SQS",
     .address_variable = "AWS_ENDPOINT_URL",
-    // JSON may spend six bytes on one byte of a message.
+    // JSON escaping can turn one byte of a message into six.
     .max_body_bytes = 8 * max_message_bytes};
 
-/// With ContentBasedDeduplication, the queue has made the id from the body.
+/// Returns the deduplication id that the producer chose, or an empty string. An id that equals the
+/// body's SHA-256 does not count, because ContentBasedDeduplication generates those.
 std::string id_from_producer(const Message& message) {
     const std::string& id = message.deduplication_id;
     return id.empty() || id == sha256(message.body) ? "" : id;
@@ -39,7 +40,8 @@ std::string header_of(const http::Request& request, const std::string& name) {
     return found == request.fields.end() ? "" : found->second;
 }
 
-/// A signature has the scope `KEY/DATE/REGION/SERVICE/aws4_request`.
+/// Returns the AWS service that a request was signed for. The Authorization header has it in the
+/// scope `KEY/DATE/REGION/SERVICE/aws4_request`.
 std::string signed_service(const http::Request& request) {
     std::string scope = header_of(request, "authorization");
     const std::size_t end = scope.find("/aws4_request");
@@ -81,7 +83,8 @@ Message message_of(const MessageFields& fields, bool is_fifo) {
             members += fmt::format("{}{}: {}", members.empty() ? "" : ", ", json_text(name),
                                    Json::accept(value) ? value : json_text(value));
     }
-    // A body is text. Its MD5 must be that of what the client gets, also for invalid UTF-8.
+    // Replace invalid UTF-8 now, by a round trip through JSON. The body's MD5 must match the text
+    // that the client receives.
     message.body = Json::parse(json_text(body.value_or("{" + members + "}"))).get<std::string>();
     return message;
 }
@@ -165,7 +168,8 @@ public:
         client.http.reset();
         client.error.reset();
         client.call = {.port = client.call.port};
-        // An idle connection must not keep copies of its last message. A test still reads them.
+        // Free the request, so that an idle connection keeps no copy of its last message. In a
+        // test, the trial loop still needs it.
         if (!is_test_) {
             client.body = Json::object();
             client.request = {};
@@ -268,7 +272,8 @@ public:
     std::vector<std::string> inputs() const override { return read_queues_; }
 
     void next_trial() override {
-        // Otherwise a FIFO queue would drop what a worker sends in the same way in every trial.
+        // Forget the deduplication ids. A worker may send the same message in every trial, and a
+        // FIFO queue would drop it as a duplicate.
         for (const auto& [name, queue] : api_.service.queues())
             api_.service.forget_deduplication_ids(name);
     }
@@ -284,7 +289,8 @@ public:
 private:
     struct Client {
         http::RequestReader reader{reader_options};
-        /// The request that has not been executed yet, and what it says.
+        /// The HTTP request that waits to be executed. The next members hold what was parsed from
+        /// it.
         std::optional<http::Request> http;
         Call call;
         Json body = Json::object();
@@ -392,7 +398,8 @@ private:
         else if (const auto receipt = Api::receipt_in(entry, step.target))
             step.item_ids.push_back(item_id(step.target, receipt->id));
     } catch (const ApiError&) {
-        return;  // It fails when it is executed, and the rest of a batch does not.
+        // `execute` reports the error later. The other entries of a batch can still succeed.
+        return;
     }
 
     void describe_receive(const Json& body, Request& step) {
@@ -402,8 +409,8 @@ private:
         step.meaning = Request::Meaning::reads;
         step.reads_published = source() == queue;
         Service::Preview preview = api_.service.preview(queue, poll.command.max_messages);
-        // A poll that finds only dead letters moves them and goes on waiting. In a test it returns
-        // instead, because the trial loop must see every move as the result of a request.
+        // A poll that finds only messages to dead-letter moves them and keeps waiting. In a test it
+        // returns instead, because the trial loop must see every move as the result of a request.
         if (!is_test_ && preview.received.empty() &&
             !std::exchange(preview.dead_lettered, {}).empty())
             api_.service.receive(queue, poll.command);
@@ -460,7 +467,7 @@ private:
             fields = headers() + fmt::format("x-amzn-query-error: {};{}\r\n", error.code(),
                                              is_sender ? "Sender" : "Receiver");
         } else {
-            // Clients of the older protocols show only an error in XML.
+            // Clients of AWS's older protocols can show an error only if it is in XML.
             std::string message = error.what();
             std::erase_if(message, [](char c) { return c == '<' || c == '>' || c == '&'; });
             body = fmt::format(
@@ -479,7 +486,7 @@ private:
     bool has_chosen_queue_;
     bool is_throttling_ = false;
     std::map<ConnectionId, Client> clients_;
-    /// In the order of their first ReceiveMessage.
+    /// The queues that workers read, in the order of each queue's first ReceiveMessage.
     std::vector<std::string> read_queues_;
     std::vector<Place> places_;
     std::set<std::string> refusals_;

@@ -11,8 +11,9 @@ namespace redeliver::model::sqs::wire {
 
 struct Options {
     /// Queues that exist from the start, each as `NAME` or `NAME:Attribute=value,…`. Besides the
-    /// attributes of SQS there are `maxReceiveCount` and `deadLetterQueue`, which is created too.
-    /// A name that ends in `.fifo` makes a FIFO queue. Messages go to the first queue.
+    /// attributes of SQS, you can set `maxReceiveCount` and `deadLetterQueue`. The dead-letter
+    /// queue is then created too. A name that ends in `.fifo` makes a FIFO queue. The test
+    /// publishes its messages to the first queue.
     std::vector<std::string> queues = {};
     /// In a test, an unknown queue is created on first use, and `orders` is the default queue.
     bool is_test = true;
