@@ -25,7 +25,8 @@ void refuse_default(const std::string& name) {
 
 bool matches_topic(std::string_view pattern, std::string_view routing_key) {
     const std::vector<std::string_view> words = words_of(routing_key);
-    // Whether the pattern so far can match the first i words. Backtracking would be exponential.
+    // `matches[i]` says whether the pattern so far matches the first i words. This is dynamic
+    // programming, because backtracking would take exponential time.
     std::vector<bool> matches(words.size() + 1);
     matches[0] = true;
     for (const std::string_view part : words_of(pattern)) {
@@ -115,7 +116,7 @@ void Exchanges::drop_transient() {
 
 std::set<std::string> Exchanges::route(std::string exchange, const std::string& routing_key) const {
     std::set<std::string> queues;
-    // Alternate exchanges may form a cycle.
+    // Follow alternate exchanges, but visit each only once, because they may form a cycle.
     for (std::set<std::string> seen; seen.insert(exchange).second;) {
         if (exchange.empty()) return {routing_key};
         const auto found = all_.find(exchange);

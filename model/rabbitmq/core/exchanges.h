@@ -19,10 +19,10 @@ public:
     Exchanges();
 
     bool contains(const std::string& name) const { return name.empty() || all_.contains(name); }
-    /// Throws a Refusal if there is none.
+    /// Returns the exchange's settings. Throws a Refusal if there is no such exchange.
     const ExchangeSettings& at(const std::string& name) const;
     void declare(const std::string& name, const ExchangeSettings& settings);
-    /// For a test harness that had to guess the settings.
+    /// Replaces an exchange's settings, for example those that a test had to guess.
     void change(const std::string& name, const ExchangeSettings& to) {
         all_.at(name).settings = to;
     }
@@ -33,13 +33,14 @@ public:
     void unbind_queue(const std::string& queue);
     void drop_transient();
 
-    /// The names of the queues. For the default exchange, the queue may not exist.
+    /// Returns the names of the queues that get a message with this routing key. The default
+    /// exchange returns the routing key itself, even if no such queue exists.
     std::set<std::string> route(std::string exchange, const std::string& routing_key) const;
 
 private:
     struct Exchange {
         ExchangeSettings settings;
-        /// Each is a queue and a binding key.
+        /// Each binding is a pair of a queue name and a binding key.
         std::set<std::pair<std::string, std::string>> bindings = {};
     };
     std::map<std::string, Exchange> all_;

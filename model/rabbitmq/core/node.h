@@ -17,33 +17,35 @@ struct Queue {
         MessageId id = 0;
         Message message;
         std::optional<sim::WallTime> expires = {};
-        /// What this queue makes of the message's priority. 0 is the lowest.
+        /// The message's effective priority in this queue. 0 is the lowest.
         int priority = 0;
-        /// It is in `returns`.
+        /// The message was requeued, and is listed in `Queue::returns`.
         bool is_returned = false;
     };
     using Entry = queue::LeasedQueue<Stored>::Entry;
 
     std::string name;
     QueueSettings settings;
-    /// Its arguments and its policy, combined.
+    /// The effective rules: the queue's arguments combined with its policy.
     QueueRules rules = {};
-    /// The holder of a lease is a channel.
+    /// The queue's messages. `Lease::holder` is the id of the channel that got the delivery.
     queue::LeasedQueue<Stored> messages = {};
-    /// A quorum queue delivers returned messages first, in the order of their return.
+    /// The requeued messages of a quorum queue. It delivers them first, in the order of requeueing.
     std::deque<queue::MessageNumber> returns = {};
-    /// The other ready messages that have a priority. It is negated, so the highest comes first.
+    /// The ready messages with a priority above 0 that are not in `returns`. The pairs hold the
+    /// negated priority, so that the highest sorts first.
     std::set<std::pair<int, queue::MessageNumber>> urgent = {};
-    /// The deliveries that did not come from `returns`.
+    /// Counts the deliveries that did not come from `returns`. `head` uses the count to interleave
+    /// the priorities of a quorum queue.
     std::size_t turns = 0;
-    /// The one whose turn it is comes first.
+    /// The consumers in round-robin order, starting with the one whose turn is next.
     std::vector<ConsumerId> consumers = {};
-    /// The bodies of the ready messages, for `max_length_bytes`.
+    /// The total size of the ready messages' bodies, for `max_length_bytes`.
     std::size_t ready_bytes = 0;
-    /// The `memory_of` all its messages, including the unacknowledged ones.
+    /// The sum of `memory_of` over all messages, including the unacknowledged ones.
     std::size_t memory = 0;
 
-    /// The first ready messages, in the order of delivery.
+    /// Returns up to `most` ready messages, in the order in which they would be delivered.
     std::vector<const Entry*> head(std::size_t most) const;
 };
 
@@ -52,8 +54,9 @@ inline std::size_t memory_of(const Message& message) {
     return sizeof(Queue::Entry) + message.body.size() + message.properties.size();
 }
 
-/// It never delivers by itself: the caller asks `next_consumer` or `deliverable`, and then calls
-/// `deliver`. Its clock moves only by `advance`. Commands throw a Refusal where RabbitMQ refuses.
+/// One RabbitMQ node as a state machine. It never delivers by itself: the caller asks
+/// `next_consumer` or `deliverable`, and then calls `deliver`. Only `advance` moves its clock. A
+/// command throws a Refusal where RabbitMQ would refuse it.
 class Node {
 public:
     static constexpr std::size_t unlimited = std::numeric_limits<std::size_t>::max();
@@ -63,10 +66,10 @@ public:
         std::string queue;
         queue::MessageNumber number = 0;
         MessageId id = 0;
-        /// 0 after basic.get.
+        /// The consumer that got the delivery, or 0 if basic.get fetched it.
         ConsumerId consumer = 0;
         sim::WallTime delivered_at{};
-        /// Nothing after `forget_messages`.
+        /// The consumer timeout. It is empty if `forget_messages` has removed the message.
         std::optional<sim::Duration> timeout = {};
     };
 
@@ -75,31 +78,33 @@ public:
     Exchanges& exchanges() { return exchanges_; }
     const Exchanges& exchanges() const { return exchanges_; }
     const std::map<std::string, Queue>& queues() const { return queues_; }
-    /// Refuses a queue that does not exist, or that is exclusive to another connection.
+    /// Returns the queue. Throws a Refusal if it does not exist or is exclusive to another
+    /// connection.
     const Queue& queue_for(const std::string& name, OwnerId connection) const;
     void declare_queue(const std::string& name, const QueueSettings& settings);
-    /// For a test harness that had to guess a queue's settings.
+    /// Replaces a queue's settings, for a test that had to guess them before any declaration.
     void change_queue(const std::string& name, const QueueSettings& settings);
     void bind(const std::string& exchange, const std::string& queue, const std::string& key);
-    /// Both return the number of ready messages that they removed.
+    /// `delete_queue` and `purge` return the number of ready messages that they removed.
     std::size_t delete_queue(const std::string& name);
     std::size_t purge(const std::string& name);
 
-    /// The names that its routing keys lead to. Not all of them need to be queues.
+    /// Returns the queue names that the message's routing keys lead to. Some queues may not exist.
     std::set<std::string> route(const Message& message) const;
     Routed publish(const Message& message);
 
-    // A channel exists from its first use.
+    // Channels need no opening: the node creates a channel when its id is first used.
 
-    /// basic.qos: for each consumer that starts later, or shared by the channel. 0 means no limit.
+    /// basic.qos. The limit applies to each consumer that starts later, or with `is_global` to the
+    /// channel as a whole. 0 means no limit.
     void set_prefetch(ChannelId channel, std::uint32_t count, bool is_global = false);
-    /// Cancels its consumers and requeues what it has not acknowledged.
+    /// Cancels the channel's consumers, and requeues its unacknowledged messages.
     void close_channel(ChannelId channel);
     /// Deletes the connection's exclusive queues. Close its channels first.
     void close_connection(OwnerId connection);
 
     ConsumerId consume(Consumer consumer);
-    /// Its deliveries stay unacknowledged on the channel.
+    /// Cancels the consumer. Its unacknowledged deliveries stay on the channel.
     void cancel(ConsumerId consumer);
     /// Flow control: a paused consumer gets no messages, whatever its prefetch allows.
     void set_paused(ConsumerId consumer, bool is_paused);
@@ -113,24 +118,27 @@ public:
     std::optional<Delivery> deliver(ConsumerId consumer);
     std::optional<Delivery> get(ChannelId channel, const std::string& queue, bool is_auto_ack);
 
-    /// What `settle` would settle. It is empty for an unknown tag.
+    /// Returns the deliveries that `settle` would affect, or none if the tag is unknown.
     std::vector<std::pair<DeliveryTag, Unacknowledged>> covered(ChannelId channel, DeliveryTag tag,
                                                                 bool multiple) const;
-    /// `multiple` includes all earlier tags, and with tag 0 all tags, as basic.recover needs.
+    /// Acknowledges or rejects a delivery. `multiple` includes all earlier tags. With tag 0, it
+    /// includes all tags, which basic.recover needs.
     void settle(ChannelId channel, DeliveryTag tag, bool multiple, Settlement how);
 
     sim::WallTime now() const { return now_; }
     /// Expires messages and applies the consumer timeout. An earlier time changes nothing.
     void advance(sim::WallTime now);
     std::optional<sim::WallTime> next_deadline() const;
-    /// Closes all channels. Durable exchanges and queues stay, with their bindings, with the
-    /// persistent messages of classic queues, and with all messages of quorum queues.
+    /// Simulates a broker restart, which closes all channels. Durable exchanges and queues survive
+    /// with their bindings. Classic queues keep their persistent messages, and quorum queues keep
+    /// all.
     void restart();
 
-    /// For a test harness: removes even unacknowledged messages. Settling them later does nothing.
+    /// Empties a queue for a test, including its unacknowledged messages. A later ack or nack for
+    /// one of them does nothing.
     void forget_messages(const std::string& name);
 
-    /// The caller must take both regularly.
+    /// Events and notices accumulate until they are taken, so call both functions regularly.
     std::vector<Event> take_events() { return std::exchange(events_, {}); }
     std::vector<Notice> take_notices() { return std::exchange(notices_, {}); }
 
@@ -138,13 +146,14 @@ private:
     struct Channel {
         std::uint32_t prefetch = 0;
         std::uint32_t global_prefetch = 0;
-        /// Unacknowledged deliveries to its consumers.
+        /// The number of unacknowledged deliveries to the channel's consumers, for
+        /// `global_prefetch`.
         std::uint32_t pushed = 0;
         DeliveryTag last_tag = 0;
         bool is_closing = false;
         std::map<DeliveryTag, Unacknowledged> unacknowledged = {};
 
-        /// The delivery that the consumer timeout looks at, or null.
+        /// The oldest unacknowledged delivery that is subject to the consumer timeout, or null.
         const Unacknowledged* oldest() const;
     };
 

@@ -1,4 +1,4 @@
-// Consumers, deliveries and acknowledgements.
+// The part of `Node` that handles consumers, deliveries and acknowledgements.
 
 #include <algorithm>
 
@@ -14,7 +14,7 @@ const Node::Unacknowledged* Node::Channel::oldest() const {
 
 void Node::set_prefetch(ChannelId channel, std::uint32_t count, bool is_global) {
     Channel& state = channels_[channel];
-    // A limit for each consumer replaces the shared one.
+    // Setting a per-consumer prefetch clears the channel's global prefetch.
     state.global_prefetch = is_global ? count : 0;
     if (!is_global) state.prefetch = count;
 }
@@ -183,7 +183,8 @@ void Node::settle(ChannelId channel, DeliveryTag tag, bool multiple, Settlement 
     trim_heads();
 }
 
-/// In 4.2 every return counts towards the limit: a nack, a reject and a closed channel.
+/// In RabbitMQ 4.2, every requeue counts towards the delivery limit, whether it comes from a nack,
+/// a reject or a closed channel.
 void Node::requeue(Queue& queue, queue::MessageNumber number) {
     Queue::Entry& entry = *queue.messages.find(number);
     if (queue.rules.delivery_limit && entry.deliveries > *queue.rules.delivery_limit)
@@ -193,7 +194,8 @@ void Node::requeue(Queue& queue, queue::MessageNumber number) {
     const bool is_quorum = queue.settings.type == QueueType::quorum;
     const bool is_closing = channels_.at(entry.lease->holder).is_closing;
     if (is_quorum && !queue.rules.delivery_limit && !is_closing) {
-        // Without a limit it goes to the tail, so that the queue's log can be truncated.
+        // Without a delivery limit, a quorum queue requeues at the tail. RabbitMQ does this so that
+        // it can truncate the queue's log.
         Queue::Entry old = queue.messages.remove(number);
         old.payload.priority = 0;
         queue.messages.add(std::move(old.payload), now_).deliveries = old.deliveries;

@@ -16,11 +16,12 @@ void add_death(Message& message, const std::string& queue, DeathReason reason, s
                                     message.expiration, deaths.empty()});
     ++same->count;
     std::rotate(deaths.begin(), same, same + 1);
-    // Otherwise it would expire again in the dead-letter queue.
+    // Remove the message's TTL, or it would expire again in the dead-letter queue.
     message.expiration.reset();
 }
 
-/// Whether it has died in this queue before, and no client has rejected it since.
+/// Detects a dead-letter cycle: `queue` has dead-lettered the message before, and no client has
+/// rejected the message since.
 bool is_cycle(const Message& message, const std::string& queue) {
     for (const Death& death : message.deaths) {
         if (death.reason == DeathReason::rejected) return false;
@@ -33,7 +34,7 @@ bool refuses_when_full(const Queue& queue) {
     return queue.rules.overflow.value_or("").starts_with("reject-publish");
 }
 
-/// `added` counts as if it were in the queue already.
+/// Whether the queue exceeds a length limit. `added` is counted as if it were already in the queue.
 bool has_more_than_max_length(const Queue& queue, const Message* added = nullptr) {
     const auto exceeds = [](std::size_t amount, const std::optional<std::int64_t>& limit) {
         return limit && std::cmp_greater(amount, *limit);
@@ -53,7 +54,7 @@ void Node::record(Event::Kind kind, const Queue& queue, const Queue::Entry& entr
 Queue::Entry& Node::store(Queue& queue, const Message& message) {
     queue.ready_bytes += message.body.size();
     queue.memory += memory_of(message);
-    // A quorum queue knows only two priorities.
+    // A quorum queue has only two priorities: normal (0 to 4) and high (above 4).
     constexpr int highest_normal = 4;
     const int priority = queue.settings.type == QueueType::quorum
                              ? static_cast<int>(message.priority > highest_normal)
@@ -103,13 +104,13 @@ Routed Node::publish(const Message& message) {
 }
 
 bool Node::enqueue(Queue& queue, const Message& message) {
-    // A quorum queue refuses only when it is already over its limit.
+    // A quorum queue refuses a message only if it is already over its limit without that message.
     const Message* const added = queue.settings.type == QueueType::quorum ? nullptr : &message;
     if (refuses_when_full(queue) && has_more_than_max_length(queue, added)) return false;
     std::optional<sim::Duration> ttl = queue.rules.message_ttl;
     if (message.expiration && (!ttl || *message.expiration < *ttl)) ttl = message.expiration;
     Queue::Entry& entry = store(queue, message);
-    // A TTL of 0 spares a message that a consumer can take at once.
+    // With a TTL of 0, a message is still delivered if a consumer can take it at once.
     const bool is_taken = ttl == sim::Duration{} && next_consumer(queue.name);
     if (ttl) entry.payload.expires = now_ + (is_taken ? std::chrono::milliseconds{1} : *ttl);
     record(Event::Kind::enqueued, queue, entry);
@@ -143,7 +144,8 @@ void Node::expire_heads(Queue& queue) {
 void Node::drop_excess(Queue& queue) {
     while (!refuses_when_full(queue) && has_more_than_max_length(queue)) {
         const Queue::Entry& head = *queue.head(1).front();
-        // A consumer with room gets it first, unless it has returned to a classic queue.
+        // Keep the first message if a consumer can take it right away. A message that was requeued
+        // in a classic queue does not get this chance.
         const bool may_be_taken = queue.settings.type == QueueType::quorum || head.deliveries == 0;
         if (may_be_taken && next_consumer(queue.name)) break;
         dead_letter(queue, head.number, DeathReason::maxlen);
@@ -151,7 +153,7 @@ void Node::drop_excess(Queue& queue) {
 }
 
 void Node::trim_heads() {
-    // A dead letter can push another one out of a queue that has had its turn.
+    // Repeat until no new dead letter is stored: one can overflow a queue that was already trimmed.
     for (MessageId before = 0; std::exchange(before, last_message_) != last_message_;) {
         for (auto& [name, queue] : queues_) {
             if (queue.settings.type == QueueType::quorum) expire_heads(queue);
@@ -174,7 +176,8 @@ std::optional<sim::WallTime> Node::next_deadline() const {
 }
 
 void Node::advance(sim::WallTime now) {
-    // One deadline at a time, because the TTL in the next queue starts when a message gets there.
+    // Handle the deadlines one by one, because a dead letter's TTL in its next queue starts when it
+    // arrives there.
     for (auto due = next_deadline(); due && *due <= now; due = next_deadline()) {
         now_ = std::max(now_, *due);
         trim_heads();

@@ -13,7 +13,8 @@ std::optional<Limit> lower(const std::optional<Limit>& a, const std::optional<Li
     return a ? a : b;
 }
 
-/// Of two limits the lower applies. For the other rules, an argument overrides the policy.
+/// Combines a queue's arguments with its policy. If both set a limit, the lower one applies. For
+/// the other rules, the argument overrides the policy.
 QueueRules rules_of(const QueueSettings& settings) {
     constexpr std::int64_t default_delivery_limit = 20;
     const QueueRules& policy = settings.policy;
@@ -83,7 +84,8 @@ std::vector<const Queue::Entry*> Queue::head(std::size_t most) const {
         return false;
     };
     for (std::size_t turn = turns; first.size() < std::min(most, messages.ready().size()); ++turn) {
-        // A quorum queue gives every third turn to the oldest message, so that none starves.
+        // A quorum queue gives every third delivery to the oldest message, whatever its priority,
+        // so that normal messages do not starve.
         const bool is_open =
             high == urgent.end() || (settings.type == QueueType::quorum && turn % 3 == 2);
         first.push_back(

@@ -9,14 +9,15 @@
 
 #include "sim/time.h"
 
-/// One RabbitMQ node as a state machine. It follows version 4.2.
+/// The types of the RabbitMQ model, which simulates one node of RabbitMQ 4.2.
 namespace redeliver::model::rabbitmq {
 
-/// Chosen by the caller, and never 0. A channel id is unique across connections.
+/// The caller chooses channel ids and owner (connection) ids, which must not be 0. A channel id is
+/// unique across connections.
 using ChannelId = std::uint64_t;
 using OwnerId = std::uint64_t;
 using ConsumerId = std::uint64_t;
-/// One message in one queue. A copy in another queue, and a dead letter, has another id.
+/// Identifies one message in one queue. A copy in another queue or a dead letter gets a new id.
 using MessageId = std::uint64_t;
 /// Counts the deliveries of a channel, from 1.
 using DeliveryTag = std::uint64_t;
@@ -39,11 +40,11 @@ enum class Code : std::uint16_t {
     not_implemented = 540
 };
 
-/// `NOT_FOUND`
+/// Returns the code's name in AMQP, such as `NOT_FOUND`.
 std::string_view name_of(Code code);
 
-/// RabbitMQ answers this by closing the channel, or the connection from code 500 on. The node is
-/// unchanged, so the caller must close it.
+/// An AMQP error. RabbitMQ closes the channel for it, or the whole connection if the code is 500 or
+/// higher. Throwing it leaves the `Node` unchanged, so the caller must do the closing.
 struct Refusal : std::runtime_error {
     Refusal(Code why, const std::string& text) : std::runtime_error(text), code(why) {}
     Code code;
@@ -57,12 +58,14 @@ struct Death {
     std::string queue;
     DeathReason reason = DeathReason::rejected;
     std::uint64_t count = 1;
-    // These describe the first death in this queue for this reason.
+    // These fields describe the first time that this queue dead-lettered the message for this
+    // reason.
     sim::WallTime time{};
     std::string exchange = {};
     std::string routing_key = {};
     std::optional<sim::Duration> original_expiration = {};
-    /// It was the message's first death of all.
+    /// This entry is the message's first dead-lettering, which the `x-first-death-*` headers
+    /// report.
     bool is_first = false;
 };
 
@@ -75,7 +78,7 @@ struct Message {
     std::string properties = {};
     bool is_persistent = true;
     std::optional<sim::Duration> expiration = {};
-    /// The latest comes first.
+    /// The entries of the `x-death` header, latest first.
     std::vector<Death> deaths = {};
     std::uint8_t priority = 0;
     /// More routing keys, from the headers `CC` and `BCC`.
@@ -90,7 +93,7 @@ struct ExchangeSettings {
     bool is_auto_delete = false;
     bool is_internal = false;
     std::optional<std::string> alternate_exchange = {};
-    /// It applies only if the argument above is not set.
+    /// The alternate exchange from a policy. It applies only if `alternate_exchange` is not set.
     std::optional<std::string> alternate_exchange_of_policy = {};
 };
 
@@ -101,14 +104,15 @@ struct QueueRules {
     std::optional<sim::Duration> message_ttl = {};
     std::optional<std::string> dead_letter_exchange = {};
     std::optional<std::string> dead_letter_routing_key = {};
-    /// Only quorum queues have one: 20 unless set, which allows 21 deliveries. Negative means none.
+    /// Only quorum queues have a delivery limit. The default is 20, which allows 21 deliveries. A
+    /// negative value means no limit.
     std::optional<std::int64_t> delivery_limit = {};
     std::optional<std::int64_t> max_length = {};
-    /// Counts the bodies of the ready messages.
+    /// Limits the total size of the bodies of the ready messages.
     std::optional<std::int64_t> max_length_bytes = {};
     /// `drop-head`, `reject-publish` or `reject-publish-dlx`
     std::optional<std::string> overflow = {};
-    /// 30 minutes unless set.
+    /// How long a delivery may stay unacknowledged. The default is 30 minutes.
     std::optional<sim::Duration> consumer_timeout = {};
 };
 
@@ -116,12 +120,12 @@ struct QueueSettings {
     QueueType type = QueueType::classic;
     bool is_durable = true;
     bool is_auto_delete = false;
-    /// The connection that has it as an exclusive queue, or 0.
+    /// For an exclusive queue, the connection that owns it. Otherwise 0.
     OwnerId owner = 0;
     bool has_single_active_consumer = false;
-    /// Only a classic queue has one. Without it, that queue ignores priorities.
+    /// `x-max-priority`, only for classic queues. Without it, a classic queue ignores priorities.
     std::optional<std::int64_t> max_priority = {};
-    /// `x-expires`. It is only compared: an unused queue stays.
+    /// `x-expires`. A redeclaration must match it, but the model never deletes an unused queue.
     std::optional<sim::Duration> expires = {};
     QueueRules arguments = {};
     QueueRules policy = {};
@@ -135,9 +139,9 @@ struct Consumer {
     bool is_exclusive = false;
     /// Overrides the queue's consumer timeout.
     std::optional<sim::Duration> timeout = {};
-    /// It gets a message only if no consumer with a higher priority has room.
+    /// The consumer gets a message only if no consumer with a higher priority can take it.
     std::int64_t priority = 0;
-    // The node sets these.
+    // The `Node` maintains the remaining fields. Callers leave them at their defaults.
     std::uint32_t prefetch = 0;
     std::uint32_t unacknowledged = 0;
     bool is_paused = false;
@@ -147,20 +151,21 @@ struct Delivery {
     DeliveryTag tag = 0;
     MessageId id = 0;
     Message message = {};
-    /// How often it was delivered from this queue before. `redelivered` is set if this is not 0.
+    /// How often this queue has delivered the message before. If not 0, `redelivered` is set.
     std::uint32_t earlier_deliveries = 0;
 };
 
 enum class Settlement : std::uint8_t {
     ack,
     requeue,  ///< basic.nack or basic.reject with requeue
-    discard   ///< The same without requeue: the message is dead-lettered or dropped.
+    discard   ///< basic.nack or basic.reject without requeue: dead-letters or drops the message.
 };
 
 struct Routed {
-    /// 0 if it was unroutable. It is confirmed all the same, after a return if it is mandatory.
+    /// The number of queues that the message was routed to. An unroutable message (0) is still
+    /// confirmed, after a basic.return if it is mandatory.
     std::size_t queues = 0;
-    /// A full queue has refused it, so the confirm is a basic.nack.
+    /// A full queue has refused the message, so the publisher's confirm is a basic.nack.
     bool is_refused = false;
 };
 
@@ -168,13 +173,13 @@ struct Routed {
 struct Event {
     enum class Kind : std::uint8_t {
         enqueued,
-        unroutable,  ///< It has no queue and no id.
+        unroutable,  ///< No queue took the message, so `queue` and `id` are not set.
         delivered,
-        acknowledged,  ///< Also follows `delivered` at once for a consumer with auto-ack.
+        acknowledged,  ///< With auto-ack, this event directly follows `delivered`.
         requeued,
-        dead_lettered,  ///< `enqueued` follows for each queue that takes it.
-        dropped,        ///< It died, and no dead-letter queue took it.
-        purged,         ///< Also when its queue is deleted.
+        dead_lettered,  ///< An `enqueued` event follows for each queue that takes the dead letter.
+        dropped,        ///< The message was due for dead-lettering, but no queue took it.
+        purged,         ///< The message's queue was purged or deleted.
         lost_in_restart
     };
     Kind kind = Kind::enqueued;
@@ -182,13 +187,13 @@ struct Event {
     MessageId id = 0;
     std::string body = {};
     std::uint32_t deliveries = 0;
-    /// The channel that has or had it, or 0.
+    /// The channel on which the message is or was unacknowledged, or 0.
     ChannelId channel = 0;
     /// Only for `dead_lettered` and `dropped`.
     DeathReason reason = DeathReason::rejected;
 };
 
-/// What the node has done to a client, which must be told.
+/// An action of the node that the caller must report to the affected client.
 struct Notice {
     enum class Kind : std::uint8_t {
         timed_out,  ///< The consumer timeout has closed the channel.

@@ -9,7 +9,8 @@ using queue::Happening;
 
 namespace {
 
-// The core's events carry only a message's body, so the body starts with the message's subject.
+// The events of `Node` carry only a message's body. To identify the message in them, its
+// sim::Subject is stored as a prefix of the body.
 
 std::string labelled(sim::Subject about, const std::string& body) {
     return std::to_string(static_cast<std::uint64_t>(about)) + ' ' + body;
@@ -116,7 +117,8 @@ Routed SimulatedNode::publish(sim::NodeId sender, sim::Subject about, Message me
 
 void SimulatedNode::record_events(sim::NodeId client, std::string_view why_requeued) {
     using Kind = Event::Kind;
-    // A dead letter leaves its queue after it has entered the next, so that it is never nowhere.
+    // A dead letter is recorded as entering its new queue before it leaves the old one, so that it
+    // never appears to be lost. `dead` is the move that is still to be recorded.
     const Event* dead = nullptr;
     const auto finish_move = [&] {
         if (dead == nullptr) return;

@@ -20,7 +20,7 @@ const PartInfo& rabbitmq_part();
 /// The broker closes a connection that has been silent for so long.
 inline constexpr sim::Duration heartbeat_timeout = std::chrono::seconds{60};
 
-/// What exists from the start, as in RabbitMQ's definitions file.
+/// The exchanges, queues and bindings that exist from the start, as in RabbitMQ's definitions file.
 struct Definitions {
     struct Exchange {
         std::string name;
@@ -29,7 +29,8 @@ struct Definitions {
     struct Queue {
         std::string name;
         QueueSettings settings = {};
-        /// Promises count a message that gets here as dead-lettered. A retry queue is not one.
+        /// If true, promises count a message that reaches this queue as dead-lettered. Do not set
+        /// it for a retry queue.
         bool holds_dead_letters = false;
     };
     struct Binding {
@@ -56,12 +57,13 @@ public:
 private:
     friend class Channel;
 
-    /// Each connection has one channel, which has the number of its session.
+    /// The broker's state for one connection. Each connection has one channel, whose `ChannelId` is
+    /// the connection's session number.
     struct Peer {
         sim::NodeId node = sim::NodeId::none;
         sim::WallTime last_heard{};
         bool is_auto_ack = false;
-        /// What has been pushed, and has not reached the client yet.
+        /// Messages that the broker has delivered, but that have not reached the client yet.
         std::vector<Received> outgoing = {};
     };
 
@@ -75,7 +77,7 @@ private:
     Routed publish(sim::NodeId sender, sim::Subject about, Message message);
     void push_messages();
     void close(ChannelId channel, std::string_view why);
-    /// Records the core's events. `why_requeued` completes "because …".
+    /// Records the events of `core_` as steps. Reports print `why_requeued` after "because".
     void record_events(sim::NodeId client, std::string_view why_requeued = "its channel is closed");
 
     Node core_;

@@ -14,7 +14,8 @@ struct Channel::State {
     SimulatedNode& broker;
     sim::ConnectionId connection;
     bool is_open = false;
-    /// Each message comes with the step of its arrival.
+    /// Delivered messages that wait for `next`, each with the number of the step at which it
+    /// arrived.
     std::deque<std::pair<Received, sim::StepNumber>> pushed = {};
     sim::Process* waiting = nullptr;
 
@@ -70,7 +71,8 @@ void Channel::read_socket() {
     const auto take = [](SimulatedNode& broker, const Caller& caller) {
         return Reply{.messages = std::exchange(broker.peers_.at(caller.session).outgoing, {})};
     };
-    // It also ends when the actor has let go of the channel.
+    // Also stop when this thread has the only copy of the channel, because the actor dropped its
+    // own.
     while (is_open() && state_.use_count() > 1) {
         Reply reply =
             await(send(state_->broker.deliver_, sim::Subject::none, take, heartbeat_timeout / 2));

@@ -9,7 +9,7 @@ namespace {
 
 constexpr int max_depth = 32;
 
-/// Nothing for the types that start with their length.
+/// Returns the size in bytes of a field of this type, or nullopt if the type has a length prefix.
 std::optional<std::size_t> width_of(char type) {
     const auto is_any = [&](std::string_view types) { return types.find(type) != types.npos; };
     if (is_any("SxAF")) return {};

@@ -6,18 +6,20 @@
 #include <string_view>
 #include <vector>
 
-/// AMQP's numbers, strings and field tables, with RabbitMQ's letters for the types of fields.
+/// Encodes and decodes AMQP's numbers, strings and field tables. Field types are identified by the
+/// letters that RabbitMQ uses.
 namespace redeliver::model::rabbitmq::wire {
 
-/// The value stays encoded, so that a header reaches its consumer exactly as it was published.
+/// One entry of a field table. The value stays encoded, so that a header reaches its consumer
+/// exactly as it was published.
 struct Field {
     std::string name;
     char type = 'V';
-    /// Without the length that precedes a string, an array or a table.
+    /// The encoded value, without the length prefix of a string, an array or a table.
     std::string bytes = {};
 
     std::optional<std::int64_t> integer() const;
-    /// For people, and for finding the key of a message.
+    /// The value as readable text, for display and for finding the key of a message.
     std::string text() const;
 };
 using FieldTable = std::vector<Field>;
@@ -31,7 +33,7 @@ Field table_field(std::string name, const FieldTable& table);
 Field array_field(std::string name, const std::vector<Field>& elements);
 const Field* find_field(const FieldTable& table, std::string_view name);
 
-/// Throws a Refusal where the bytes are malformed.
+/// Reads AMQP values from bytes. Throws a Refusal if the bytes are malformed.
 class Reader {
 public:
     explicit Reader(std::string_view bytes) : rest_(bytes) {}
@@ -42,7 +44,7 @@ public:
     std::string short_text() { return std::string(take(number(1))); }
     std::string long_text() { return std::string(take(number(4))); }
     FieldTable table() { return Reader(take(number(4))).fields('F'); }
-    /// The rest, as the inside of a table (`F`) or of an array (`A`).
+    /// Parses all remaining bytes as the contents of a table (`F`) or of an array (`A`).
     FieldTable fields(char container, int depth = 0);
 
 private:
@@ -59,7 +61,7 @@ struct Writer {
     std::string bytes = {};
 };
 
-/// A client's text in quotes, short and printable, for a message of one line.
+/// Quotes a client's text for a one-line message. The text is shortened and made printable.
 std::string quote(std::string_view text);
 std::string printable(std::string_view text);
 

@@ -10,7 +10,7 @@ namespace {
 
 using Object = IgnoredSettings::Object;
 
-/// The members of an object (`F`) or the elements of an array (`A`), which may be absent.
+/// Returns the members of an object (`F`) or the elements of an array (`A`). A null field has none.
 FieldTable inside(const Field* field, char type) {
     if (field == nullptr) return {};
     if (field->type != type)
@@ -40,14 +40,14 @@ std::vector<FieldTable> section_of(const FieldTable& file, const std::string& se
     return entries;
 }
 
-/// For notes, which must not fail on a value of the wrong type.
+/// Returns the quoted value of a key, for a note. It does not throw for a value of the wrong type.
 std::string shown(const FieldTable& entry, const std::string& key) {
     const Field* const field = find_field(entry, key);
     return quote(field ? field->text() : "");
 }
 
-/// The model has one virtual host. It is the one with the queues, or else the only one, or else
-/// `/`.
+/// Chooses the virtual host to load, because the model has only one. It is the host that has the
+/// queues, or else the file's only host, or else `/`.
 std::string vhost_to_load(const FieldTable& file) {
     std::set<std::string> names;
     for (const FieldTable& queue : section_of(file, "queues")) names.insert(vhost_of(queue));
@@ -59,7 +59,8 @@ std::string vhost_to_load(const FieldTable& file) {
     return names.size() == 1 ? *names.begin() : "/";
 }
 
-/// Exports have it in the entry, in its metadata, or in both.
+/// An export may have `default_queue_type` in the virtual host's entry, in its metadata, or in
+/// both.
 std::string default_queue_type_of(const FieldTable& vhost) {
     for (const FieldTable& table : {vhost, inside(find_field(vhost, "metadata"), 'F')})
         if (const Field* const type = find_field(table, "default_queue_type");
@@ -106,7 +107,7 @@ void Definitions::read(const FieldTable& file) {
         return all;
     };
 
-    // The export of a single virtual host has its settings at the top.
+    // The export of a single virtual host has that host's settings at the top level of the file.
     read_vhost(file, "");
     for (const FieldTable& entry : section_of(file, "vhosts")) {
         const std::string name = text_argument(entry, "name").value_or("/");
@@ -121,7 +122,8 @@ void Definitions::read(const FieldTable& file) {
     for (const FieldTable& entry : entries("permissions"))
         if (restricts_access(entry))
             ignored_.add("the restricted permissions", "the user " + shown(entry, "user"));
-    // Shovels, federation, limits and operator policies. Their values may hold passwords.
+    // Parameters configure shovels, federation, limits and operator policies. The note names only
+    // the component, because the values may hold passwords.
     for (const FieldTable& entry : entries("parameters"))
         ignored_.add("the parameters of the component " + shown(entry, "component"), "");
     for (const FieldTable& entry : entries("policies")) read_policy(entry);
@@ -215,7 +217,8 @@ void Definitions::read_binding(const FieldTable& entry) {
     }
 }
 
-/// An export has everything in the broker, so what the model lacks may be of no concern.
+/// Skips an unsupported exchange or queue with a note. This is no error: an export has everything
+/// in the broker, including objects that the workers never use.
 void Definitions::skip(const std::string& name, const std::string& why) {
     skipped_.insert(name);
     notes_.push_back(quote(name) + " in the definitions file is skipped, because " + why);
@@ -224,7 +227,8 @@ void Definitions::skip(const std::string& name, const std::string& why) {
 void Definitions::declare_in(Node& node) const {
     for (const auto& [name, settings] : exchanges_) {
         node.exchanges().declare(name, settings);
-        // Declaring a built-in exchange again does not apply its policy.
+        // `declare` leaves an existing built-in exchange unchanged, so apply its policy with
+        // `change`.
         node.exchanges().change(name, settings);
     }
     for (const auto& [name, settings] : queues_) node.declare_queue(name, settings);
@@ -233,7 +237,8 @@ void Definitions::declare_in(Node& node) const {
 
 QueueSettings Definitions::queue_settings(const std::string& name, const FieldTable& arguments,
                                           const Lifetime& lifetime) {
-    // As in RabbitMQ, the default type does not apply to a queue that cannot be of that type.
+    // As in RabbitMQ, a default type of quorum does not apply to transient, auto-delete or
+    // exclusive queues.
     const bool may_be_quorum =
         lifetime.is_durable && !lifetime.is_auto_delete && lifetime.owner == 0;
     QueueSettings settings =

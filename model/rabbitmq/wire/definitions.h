@@ -7,7 +7,8 @@
 
 namespace redeliver::model::rabbitmq::wire {
 
-/// What `rabbitmqctl export_definitions` writes: exchanges, queues, bindings and policies.
+/// A parsed definitions file, as `rabbitmqctl export_definitions` writes it: exchanges, queues,
+/// bindings and policies.
 class Definitions {
 public:
     /// The text may be empty. Throws std::invalid_argument if the definitions are not valid.
@@ -21,14 +22,15 @@ public:
         bool is_auto_delete = false;
         OwnerId owner = 0;
     };
-    /// The settings of a declaration, with the virtual host's default queue type and the matching
-    /// policy. Throws a Refusal for invalid arguments.
+    /// Returns the settings for a queue declaration, after applying the virtual host's default
+    /// queue type and the matching policy. Throws a Refusal for invalid arguments.
     QueueSettings queue_settings(const std::string& name, const FieldTable& arguments,
                                  const Lifetime& lifetime);
     /// What the matching policy sets as the exchange's alternate exchange.
     std::optional<std::string> alternate_exchange_for(const std::string& exchange);
 
-    /// What the file has and the model lacks, and the patterns whose search was abandoned.
+    /// Notes for the user: settings in the file that the model does not support, and policy
+    /// patterns that took too long to match.
     const std::vector<std::string>& notes() const { return notes_; }
 
 private:
@@ -54,10 +56,10 @@ private:
     QueueType default_queue_type_ = QueueType::classic;
     std::map<std::string, ExchangeSettings> exchanges_;
     std::map<std::string, QueueSettings> queues_;
-    /// Each is an exchange, a queue and a key.
+    /// Each binding is an exchange name, a queue name and a binding key.
     std::vector<std::tuple<std::string, std::string, std::string>> bindings_;
     std::vector<Policy> policies_;
-    /// The exchanges and queues that the model lacks, whose bindings are skipped with them.
+    /// The exchanges and queues of unsupported types. Their bindings are skipped too.
     std::set<std::string> skipped_;
     IgnoredSettings ignored_;
     std::vector<std::string> notes_;

@@ -16,8 +16,8 @@ constexpr std::uint64_t basic_class = 60;
 struct Signature {
     Method method;
     std::string_view name;
-    /// A digit is a number of that width, `-` the reserved number, `s` a short and `S` a long
-    /// string, `b` an octet of bits, and `F` a table.
+    /// One character for each argument: a digit is a number of that many bytes, `-` the reserved
+    /// number, `s` a short string, `S` a long string, `b` an octet of bits, and `F` a table.
     std::string_view arguments = {};
     std::optional<unsigned> no_wait_bit = {};
 };
@@ -178,7 +178,8 @@ std::optional<Command> CommandReader::add_content(std::uint64_t type, std::uint1
     partial_bytes_ += command.properties.size() + command.body.size() - size_before;
     if (partial_bytes_ > max_input_bytes)
         throw Refusal(Code::resource_error, "incomplete messages exceed 64 MiB");
-    // A message that is too large is refused at once, and its body is skipped.
+    // Return an oversized message right after its header, so that the server refuses it at once.
+    // Its body frames are skipped.
     if (command.body_size > max_message_bytes && type == header_type) return command;
     if (*missing > 0) return {};
     partial_bytes_ -= command.properties.size() + command.body.size();

@@ -6,7 +6,8 @@
 #include "model/rabbitmq/core/types.h"
 #include "model/rabbitmq/wire/codec.h"
 
-/// Between bytes and commands. A command is a method, with its content if it has any.
+/// Converts between AMQP frames and commands. A command is a method, plus its content if it has
+/// any.
 namespace redeliver::model::rabbitmq::wire {
 
 // RabbitMQ's defaults.
@@ -15,7 +16,7 @@ inline constexpr std::size_t max_message_bytes = std::size_t{16} << 20U;
 inline constexpr std::uint16_t max_channel = 2047;
 inline constexpr std::string_view protocol_header{"AMQP\0\0\x09\x01", 8};
 
-/// The class times 1000, plus the method.
+/// An AMQP method, numbered as its class id times 1000 plus its method id.
 enum class Method : std::uint32_t {
     header = 0,  ///< The protocol header, which opens a connection.
     connection_start = 10'010,
@@ -62,10 +63,11 @@ enum class Method : std::uint32_t {
     tx_rollback = 90'030
 };
 
-/// `basic.ack`. Only for methods that clients send.
+/// Returns a name such as `basic.ack`. It knows only the methods that clients send.
 std::string name_of(Method method);
 
-/// The arguments of each type are in the order of the specification, without the reserved number.
+/// A method that a client has sent. Its arguments are split by type into `texts`, `numbers`, `bits`
+/// and `table`, each in the order of the AMQP specification. The reserved number is left out.
 struct Command {
     std::uint16_t channel = 0;
     Method method = Method::header;
@@ -77,10 +79,10 @@ struct Command {
     bool is_no_wait = false;
 
     std::string properties = {};
-    /// It stays empty if `body_size` exceeds the limit.
+    /// The message body. It stays empty if `body_size` exceeds `max_message_bytes`.
     std::string body = {};
     std::uint64_t body_size = 0;
-    /// The bytes were malformed, and nothing more can be read.
+    /// Set if the input was malformed. Nothing more can be read from the connection after that.
     std::optional<Refusal> malformed = {};
 
     bool bit(unsigned index) const { return (bits >> index & 1U) != 0; }
@@ -90,7 +92,8 @@ class CommandReader {
 public:
     void feed(std::string_view bytes);
     std::size_t buffered() const { return input_.size() - position_; }
-    /// Skips heartbeats. Throws ProtocolViolation if the client does not speak AMQP at all.
+    /// Returns the next complete command, if there is one, and skips heartbeats. Throws
+    /// ProtocolViolation if the client does not speak AMQP at all.
     std::optional<Command> next();
 
 private:

@@ -11,14 +11,15 @@ bool is_among(std::string_view key, std::initializer_list<std::string_view> keys
     return std::ranges::find(keys, key) != keys.end();
 }
 
-/// `key` is the name in a policy, and the name of the queue argument without its `x-`.
+/// Whether the model applies this queue rule or can safely ignore it. `key` is the rule's name in a
+/// policy, which is the queue argument's name without `x-`.
 bool is_handled_rule(std::string_view key, const Field& value) {
     const bool is_applied =
         is_among(key, {"message-ttl", "dead-letter-exchange", "dead-letter-routing-key",
                        "delivery-limit", "max-length", "max-length-bytes", "overflow",
                        "consumer-timeout"}) ||
         (key == "dead-letter-strategy" && value.text() == "at-most-once");
-    // These decide where and how a queue is stored, which its clients cannot see.
+    // These keys decide where and how a queue is stored, which makes no difference to its clients.
     const bool is_about_storage =
         key.starts_with("ha-") ||
         is_among(key,
@@ -60,12 +61,12 @@ bool is_handled(IgnoredSettings::Object kind, const Field& field) {
                (key.starts_with("x-") && is_handled_rule(key.substr(2), field));
     case binding: break;
     }
-    // Only the exchange types that the model lacks read a binding's arguments.
+    // A binding's `arguments` are harmless, because only unsupported exchange types read them.
     return is_among(key, {"vhost", "source", "destination", "destination_type", "routing_key",
                           "arguments", "properties_key"});
 }
 
-/// An export writes `[]`, `{}` or `false` for what is not in use.
+/// Whether the value is `[]`, `{}` or `false`, which an export writes for unused settings.
 bool is_unset(const Field& field) {
     if (field.type == 't') return field.text() == "false";
     return (field.type == 'A' || field.type == 'F') && field.bytes.empty();

@@ -11,8 +11,8 @@
 
 namespace redeliver::model::rabbitmq::wire {
 
-/// Collects what a definitions file sets and the model does not apply. It lists the keys that are
-/// applied or harmless, so that a key of a later RabbitMQ gets a note too.
+/// Collects the settings in a definitions file that the model ignores, to warn the user. The class
+/// knows only the keys that are applied or harmless, so a key of a newer RabbitMQ is reported too.
 class IgnoredSettings {
 public:
     /// The kinds of JSON object in the file.
@@ -28,15 +28,17 @@ public:
         binding
     };
 
-    /// `owner` says whose keys they are: "the queue 'orders'". It is empty for the file itself.
+    /// Collects the ignored keys of `object`. `owner` names the object in notes, such as "the queue
+    /// 'orders'". It is empty for the top level of the file.
     void check(Object kind, const FieldTable& object, const std::string& owner);
     void add(const std::string& setting, const std::string& owner);
 
-    /// One sentence for each setting, however many entries have it.
+    /// Returns one sentence for each ignored setting, however many objects have it.
     std::vector<std::string> notes() const;
 
 private:
-    /// The first owner of each setting, and the number of its owners.
+    /// For each ignored setting, the first object that has it and the number of objects that have
+    /// it.
     std::map<std::string, std::pair<std::string, std::size_t>> owners_;
 };
 

@@ -32,8 +32,8 @@ bool is_utf16(std::string_view text) {
            (text.size() > 1 && (text[0] == '\0') != (text[1] == '\0'));
 }
 
-/// The parser's reason, without its prefix and without its quote from the file, which may hold a
-/// password.
+/// Returns the JSON parser's error text without its prefix. The parser's excerpt from the file is
+/// removed too, because it may hold a password.
 std::string reason_of(const Json::exception& error) {
     if (dynamic_cast<const Json::parse_error*>(&error) == nullptr) return "a number is too large";
     const std::string text = error.what();

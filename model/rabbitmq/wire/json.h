@@ -3,13 +3,14 @@
 #include "model/protocol.h"
 #include "model/rabbitmq/wire/codec.h"
 
-/// The only file of this library that compiles the JSON parser.
+/// JSON conversions. json.cpp is the only file of this library that includes the JSON parser.
 namespace redeliver::model::rabbitmq::wire {
 
-/// A value that is valid JSON is taken as it is, and any other becomes a string.
+/// Builds a JSON object. A value that is valid JSON is inserted as it is, and any other value
+/// becomes a JSON string.
 std::string json_object(const MessageFields& members);
 
-/// A JSON object as a field table. Throws std::invalid_argument for anything else.
+/// Parses a JSON object into a field table. Throws std::invalid_argument for any other text.
 FieldTable table_of_json(const std::string& text);
 
 }  // namespace redeliver::model::rabbitmq::wire

@@ -13,12 +13,13 @@
 namespace redeliver::model::rabbitmq::wire {
 namespace {
 
-/// A few milliseconds. It is enough for `.*a.*b` on the longest name, which has 255 bytes.
+/// Limits a search to a few milliseconds. That is enough to match `.*a.*b` against the longest
+/// name, which has 255 bytes.
 constexpr int max_search_steps = 200'000;
 constexpr std::uint32_t max_search_kibibytes = 16'384;
 
-/// PCRE2's own match limit starts again at each position in the name, so the steps are counted
-/// here.
+/// A PCRE2 callout that aborts a search after `max_search_steps`. PCRE2's own match limit is not
+/// enough, because it restarts at each position in the name.
 int count_step(pcre2_callout_block* /*block*/, void* steps) {
     return ++*static_cast<int*>(steps) > max_search_steps ? PCRE2_ERROR_CALLOUT : 0;
 }

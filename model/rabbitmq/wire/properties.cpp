@@ -11,7 +11,8 @@ namespace {
 
 using std::chrono::milliseconds;
 
-/// For each property: `s` is a short string, `F` a table, and a digit a number of that width.
+/// The wire type of each property, in the order of `Properties::Index`: `s` is a short string, `F`
+/// a table, and a digit a number of that many bytes.
 constexpr std::string_view property_types = "ssF11ssss8ssss";
 
 constexpr std::pair<std::string_view, Properties::Index> named_properties[] = {
@@ -141,7 +142,8 @@ Message message_of_fields(const MessageFields& fields, const std::string& queue)
         else if (bare != "key")
             headers.push_back(text_field(bare, value));
     }
-    // Many workers look into the headers without checking that there are any.
+    // Always send a header table, even an empty one. Many workers read it without checking for
+    // null.
     properties.values[Properties::headers] = table_field("", headers).bytes;
     return {"", queue, body ? *body : json_object(members), properties.write()};
 }

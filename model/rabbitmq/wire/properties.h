@@ -8,7 +8,7 @@
 
 namespace redeliver::model::rabbitmq::wire {
 
-/// The properties of a message. Each value is as on the wire, without its length.
+/// The AMQP properties of a message. Each value is in wire format, without its length prefix.
 struct Properties {
     enum Index : std::uint8_t {
         content_type,
@@ -28,7 +28,7 @@ struct Properties {
         count
     };
 
-    /// Throws a Refusal if they are malformed.
+    /// Parses the properties of a content header. Throws a Refusal if they are malformed.
     static Properties read(std::string_view bytes);
     std::string write() const;
     FieldTable header_table() const;
@@ -36,18 +36,20 @@ struct Properties {
     std::array<std::optional<std::string>, count> values = {};
 };
 
-/// Throws a Refusal for an invalid expiration, `CC` or `BCC`.
+/// Builds the message of a basic.publish. Throws a Refusal for an invalid expiration, `CC` or
+/// `BCC`.
 Message published_message(const std::string& exchange, const std::string& routing_key,
                           Properties properties, const std::string& body);
 
 /// The message that the fields of `--message` describe.
 Message message_of_fields(const MessageFields& fields, const std::string& queue);
 
-/// With the headers that RabbitMQ adds. `clock_ahead` is subtracted from the times of deaths.
+/// Returns the encoded properties of a delivery, including the headers that RabbitMQ adds.
+/// `clock_ahead` is subtracted from the timestamps in `x-death`.
 std::string delivered_properties(const Delivery& delivery, QueueType queue_type,
                                  sim::Duration clock_ahead);
 
-/// The body, the ids and the headers: all that may contain the key of a message.
+/// Joins the body, the ids and the headers into one text, in which to search for a message's key.
 std::string text_of(const std::string& body, const std::string& properties);
 
 }  // namespace redeliver::model::rabbitmq::wire

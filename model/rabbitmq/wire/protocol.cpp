@@ -1,4 +1,4 @@
-// Requests, faults and time.
+// The part of `RabbitmqProtocol` that executes requests, injects faults and handles time.
 
 #include "model/rabbitmq/wire/protocol.h"
 
@@ -30,7 +30,8 @@ std::map<std::string, std::string> RabbitmqProtocol::environment(std::uint16_t p
                                                     {"RABBITMQ_URL", url_of(port)},
                                                     {"SPRING_RABBITMQ_HOST", "127.0.0.1"},
                                                     {"SPRING_RABBITMQ_PORT", std::to_string(port)}};
-    // It overrides Celery's own setting, which may name Redis.
+    // The variable overrides Celery's own broker setting, which may name Redis. So set it only if
+    // the user has chosen RabbitMQ.
     if (options_.is_chosen) variables["CELERY_BROKER_URL"] = url_of(port);
     return variables;
 }
@@ -145,13 +146,15 @@ void RabbitmqProtocol::strike(std::string_view fault, const Client& client) {
             consumer.channel == channel &&
             server_.work_queues().name_of(consumer.queue) == client.request->target)
             server_.cancel(id);
-    // A cancel alone leaves the delivery on its channel, where it would wait for the lost ack.
+    // Still execute the client's ack or nack. A cancel leaves the delivery on its channel, where it
+    // would otherwise stay unacknowledged.
     if (client.command) server_.execute(*client.connection, *client.command);
 }
 
 void RabbitmqProtocol::execute(ConnectionId connection) {
     Client& client = clients_.at(connection);
-    // Input that has arrived since `request` must not take the place of what the loop has chosen.
+    // Keep the request that the trial loop has chosen. Calling `request` again could replace it
+    // with input that has arrived since.
     if (!client.request) request(connection);
     client.response = {};
     if (!client.request || client.request->role == Request::Role::waiting) return;
@@ -223,12 +226,14 @@ TimeLimits RabbitmqProtocol::time_limits() {
     if (next) *next -= server_.clock_ahead;
     std::optional<std::chrono::milliseconds> shortest;
     for (const auto& [id, connection] : server_.connections())
-        // Clients look at their timer twice in each timeout, and may send only the second time.
+        // Jump by at most half a heartbeat timeout. Clients check their heartbeat timer twice in
+        // each timeout, and may send a heartbeat only at the second check.
         if (const auto half = std::chrono::milliseconds{connection.heartbeat} / 2;
             half.count() > 0 && (!shortest || half < *shortest))
             shortest = half;
-    // Go's client skips a heartbeat after one that a jump has made late. The next is then due just
-    // before the broker's limit, and must not be late too.
+    // If a clock jump makes one heartbeat late, Go's client skips the next. The one after that is
+    // due just before the broker would disconnect the client, so stop the jump 900 ms before that
+    // limit.
     std::optional<std::chrono::milliseconds> to_last_chance;
     for (const auto& [id, connection] : server_.connections()) {
         const auto left =

@@ -9,21 +9,22 @@
 namespace redeliver::model::rabbitmq::wire {
 
 struct Options {
-    /// These exist from the start, and the messages of a test go to the first.
+    /// Queues that exist from the start. A test publishes its messages to the first one.
     std::vector<std::string> queues = {};
     /// The text of RabbitMQ's definitions file, or empty.
     std::string definitions = {};
-    /// The user has chosen RabbitMQ, so CELERY_BROKER_URL is set too.
+    /// The user has chosen RabbitMQ as the test's broker, so workers also get CELERY_BROKER_URL.
     bool is_chosen = false;
-    /// It is not, and its clients are still tested, as those of an application are.
+    /// RabbitMQ's clients are under test even without `is_chosen`, as in the test of an
+    /// application.
     bool has_tested_clients = false;
-    /// Only the clients publish.
+    /// The clients publish all messages themselves, and redeliver publishes none.
     bool has_own_publishers = false;
     /// In a test, deliveries are requests that the trial loop executes, and an unknown queue is
     /// created on first use. Otherwise, consumers take turns and an unknown queue is an error.
     bool is_test = true;
-    /// The most bytes that all queues may hold. Beyond it, publishers are blocked. In a test, which
-    /// would then wait for ever, their connections are closed.
+    /// The most bytes that all queues together may hold. Beyond this limit, publishers are blocked.
+    /// A test closes their connections instead, because it would otherwise wait forever.
     std::size_t max_memory = std::size_t{512} << 20U;
 };
 

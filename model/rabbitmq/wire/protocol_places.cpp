@@ -1,4 +1,4 @@
-// Where the messages of a test go, and where they are.
+// The part of `RabbitmqProtocol` that publishes a test's messages and lists the queues' contents.
 
 #include <algorithm>
 #include <cctype>
@@ -40,7 +40,8 @@ std::optional<std::string> RabbitmqProtocol::source() const {
     return {};
 }
 
-/// The first read of a queue makes it the source.
+/// Whether the test publishes to this queue. Until a source is known, any suitable queue counts,
+/// because the first one that a worker reads becomes the source.
 bool RabbitmqProtocol::is_source(const std::string& queue) const {
     const auto known = source();
     return known ? *known == queue : suits_as_source(queue);
@@ -76,7 +77,7 @@ Item RabbitmqProtocol::publish(const MessageFields& fields, const std::string& i
     const auto& route = server_.work_queues().route();
     Message message = message_of_fields(fields, route ? route->routing_key : *queue);
     if (route) message.exchange = route->exchange;
-    // A restart deletes a transient queue, and a producer would declare it again.
+    // A broker restart deletes a transient queue. Create it again, as a real producer would.
     if (!route && !node.queues().contains(*queue)) server_.guess_queue(*queue);
     if (node.exchanges().contains(message.exchange)) node.publish(message);
     const std::vector<Event> events = server_.flush();
@@ -85,7 +86,8 @@ Item RabbitmqProtocol::publish(const MessageFields& fields, const std::string& i
         if (event.kind == Event::Kind::enqueued &&
             server_.work_queues().name_of(event.queue) == *queue)
             return item_of(event.id, message);
-    // The temporary queue has gone with its worker, and the message is lost. No item has this id.
+    // The temporary queue was deleted with its worker, so the message is lost. No real item has id
+    // 0.
     if (route) return item_of(0, message);
     throw ProtocolViolation("has a queue that is too short for the messages: raise x-max-length");
 }
@@ -96,11 +98,13 @@ const std::vector<Place>& RabbitmqProtocol::places() {
         const std::string name = server_.work_queues().name_of(own_name);
         if (!server_.work_queues().carries_work(queue) || queue.messages.entries().empty())
             continue;
-        // A service that gets a new queue at each start never reads the old one again. What is in
-        // there is lost, unless its work was done.
+        // Skip a queue that has been replaced. A service that gets a new queue at each start never
+        // reads the old one again, so the messages in it are lost unless their work was already
+        // done.
         const auto expires = queue.settings.expires;
         const auto replaces_it = [&](const auto& other) {
-            // A client may also choose the random name itself, and let the queue expire.
+            // A client may also generate a random queue name itself and set `x-expires`. Its next
+            // queue then has the same expiry and a name of the same length.
             const bool is_successor = expires && other.second.settings.expires == expires &&
                                       other.first.size() == name.size();
             return !other.second.consumers.empty() &&

@@ -1,4 +1,5 @@
-// Which commands and deliveries are steps, and of which messages.
+// The part of `RabbitmqProtocol` that decides which commands and deliveries are steps of a trial,
+// and which messages they belong to.
 
 #include <algorithm>
 
@@ -84,7 +85,7 @@ void RabbitmqProtocol::describe_publish(const Channel& channel, const Command& c
         return node.queues().contains(name) &&
                !server_.work_queues().carries_work(node.queues().at(name));
     };
-    // Such as Celery's gossip.
+    // A publish that reaches only a library's own queues, such as Celery's gossip, is not a step.
     if (!routed.empty() && std::ranges::all_of(routed, is_for_library)) return;
     make_step(request, exchange.empty() ? key : exchange, routed.empty() ? "" : *routed.begin());
     request.produces = true;

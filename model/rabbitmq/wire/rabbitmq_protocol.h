@@ -5,8 +5,9 @@
 
 namespace redeliver::model::rabbitmq::wire {
 
-/// The server as the trial loop sees it. In a test, a delivery is a request that the client never
-/// sent, so that the loop decides when it happens and to whom.
+/// Adapts the RabbitMQ server to the trial loop's interface. In a test, each delivery is presented
+/// as a request, although the client never sent one. The loop thus decides when it happens and to
+/// whom.
 class RabbitmqProtocol final : public model::Server, public Inbox, public Outlet {
 public:
     explicit RabbitmqProtocol(const Options& options) : options_(options), server_(options) {}
@@ -57,7 +58,8 @@ private:
     struct Client {
         Connection* connection = nullptr;
         CommandReader reader = {};
-        /// The request is this command if there is one, else a delivery to `offered`, else a wait.
+        /// The client's next command, if one has arrived. Without one, the current request is a
+        /// delivery to the consumer `offered`, or else a wait for messages.
         std::optional<Command> command = {};
         ConsumerId offered = 0;
         std::optional<Request> request = {};
@@ -66,7 +68,7 @@ private:
         Response response = {};
     };
 
-    /// The queue for the test's messages, once a worker has read it.
+    /// The queue to which the test publishes its messages. It is known once a worker has read it.
     std::optional<std::string> source() const;
     bool is_source(const std::string& queue) const;
     bool suits_as_source(const std::string& queue) const;
@@ -76,29 +78,33 @@ private:
                              Request& request) const;
     void describe_publish(const Channel& channel, const Command& command, Request& request) const;
     void describe_get(const std::string& name, Request& request) const;
-    /// A delivery, a wait, or nothing. It sets `offered`.
+    /// Returns the client's pending delivery as a request, and sets `client.offered`. Without a
+    /// deliverable message, returns a waiting request, or nullopt if no consumer reads a work
+    /// queue.
     std::optional<Request> describe_push(Client& client) const;
     void keep_if_unrouted(const Connection& connection, const Command& publish);
     void strike(std::string_view fault, const Client& client);
-    /// They still get deliveries, which nobody sees.
+    /// Keeps delivering to half-open connections until they time out. No client gets those
+    /// messages.
     void serve_abandoned();
-    /// Returns whether a message has moved.
+    /// Call this after any change to the server. Returns whether a message in a work queue was
+    /// affected.
     bool finish_change();
 
     Options options_;
     wire::Server server_;
     std::map<ConnectionId, Client> clients_;
     std::vector<Connection*> abandoned_;
-    /// Grows with every change that may alter a request.
+    /// Grows with every change to the server, so that outdated `Client::request`s are rebuilt.
     std::uint64_t version_ = 0;
     std::uint64_t last_identity_ = 0;
     std::string library_;
     std::vector<Place> places_;
-    /// What this trial has published to exchanges that had no queue for it.
+    /// The messages of this trial that were published to an exchange and routed to no queue.
     std::vector<OutgoingMessage> unrouted_;
 };
 
-/// As `Item::id`.
+/// Formats a message id for `Item::id`.
 inline std::string item_id(MessageId id) { return "amqp-" + std::to_string(id); }
 
 }  // namespace redeliver::model::rabbitmq::wire

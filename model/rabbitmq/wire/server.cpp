@@ -1,4 +1,5 @@
-// Connections and channels: the handshake, heartbeats, errors and closing.
+// The part of `Server` that handles connections and channels: the handshake, heartbeats, errors and
+// closing.
 
 #include "model/rabbitmq/wire/server.h"
 
@@ -18,7 +19,7 @@ Writer start_arguments() {
          {"publisher_confirms", "basic.nack", "consumer_cancel_notify",
           "authentication_failure_close", "per_consumer_qos", "connection.blocked"})
         capabilities.push_back(flag_field(name, true));
-    // Celery decides by the product and its version what basic.qos means.
+    // Claim to be RabbitMQ 4.2, because Celery interprets basic.qos by the product and its version.
     return Writer()
         .number(0, 1)
         .number(9, 1)
@@ -33,13 +34,13 @@ std::string library_of(const FieldTable& client_properties) {
         const Field* const field = find_field(client_properties, name);
         return field ? printable(field->text().substr(0, 60)) : "";
     };
-    // The clients for Java and .NET call themselves just RabbitMQ.
+    // The Java and .NET clients both report the product "RabbitMQ", so add their platform.
     std::string product = property("product");
     if (product == "RabbitMQ") product += " client for " + property("platform");
     return product;
 }
 
-/// From the mechanism and the response in connection.start-ok.
+/// Extracts the user name from the SASL mechanism and response in connection.start-ok.
 std::string user_of(const std::string& mechanism, const std::string& response) {
     if (mechanism == "AMQPLAIN") {
         const FieldTable login = Reader(response).fields('F');
@@ -186,7 +187,7 @@ void Server::on_connection(Connection& connection, const Command& command) {
         connection.state = State::closed;
         return;
     case Method::connection_start_ok:
-        // Any user and password will do.
+        // The server accepts any user name and password.
         proceed(State::started, State::tuning);
         connection.user = user_of(command.texts[0], command.texts[1]);
         connection.product = library_of(command.table);
@@ -196,7 +197,8 @@ void Server::on_connection(Connection& connection, const Command& command) {
             connection.understands_cancel = flag_argument(capabilities, "consumer_cancel_notify");
             connection.understands_blocked = flag_argument(capabilities, "connection.blocked");
         }
-        // Beside another broker, a test skips time without regard to these heartbeats.
+        // Propose a heartbeat timeout of 60 s. If the test is about another broker, propose 0
+        // (none), because that test skips time without regard to RabbitMQ's heartbeats.
         return connection.send(0, Method::connection_tune,
                                Writer()
                                    .number(max_channel, 2)
@@ -213,7 +215,7 @@ void Server::on_connection(Connection& connection, const Command& command) {
         connection.last_heartbeat = connection.last_input = heartbeat_time();
         return;
     case Method::connection_open:
-        // All virtual hosts are the same one.
+        // The model has one virtual host, so the name that the client asks for is ignored.
         proceed(State::tuned, State::open);
         return connection.confirm(command, Writer().short_text(""));
     case Method::connection_update_secret: return connection.confirm(command);

@@ -8,25 +8,27 @@
 
 namespace redeliver::model::rabbitmq::wire {
 
-/// The pseudo-queue of direct reply-to.
+/// The name of the pseudo-queue for RabbitMQ's direct reply-to feature (RPC without a reply queue).
 inline constexpr std::string_view reply_to_name = "amq.rabbitmq.reply-to";
 
 struct Channel {
-    /// The server has sent channel.close, and ignores all else until the client confirms it.
+    /// The server has sent channel.close, and ignores other commands until the client confirms it.
     bool is_closing = false;
     bool confirms = false;
     std::uint64_t published = 0;
-    /// An empty queue name stands for this one.
+    /// The queue that was last declared on this channel. An empty queue name in a command means it.
     std::string last_queue = {};
-    /// The queue behind its latest consumer of `reply_to_name`. It ends with that consumer.
+    /// The hidden queue of the channel's latest direct reply-to consumer. It is deleted with that
+    /// consumer.
     std::string reply_queue = {};
     std::map<std::string, ConsumerId> consumers = {};
-    /// In a test, the queue and the message of the latest tags, also after they are settled.
+    /// In a test, maps recent delivery tags to their queue and message, even after they are
+    /// settled.
     std::map<DeliveryTag, std::pair<std::string, MessageId>> delivered = {};
 };
 
 struct Connection {
-    /// `closing` waits for connection.close-ok.
+    /// The stages of the AMQP handshake and shutdown. `closing` waits for connection.close-ok.
     enum class State : std::uint8_t { fresh, started, tuning, tuned, open, closing, closed };
 
     OwnerId id = 0;
@@ -39,14 +41,15 @@ struct Connection {
     sim::WallTime last_input{};
     bool understands_cancel = false;
     bool understands_blocked = false;
-    /// Its next basic.publish waits for memory.
+    /// The connection is blocked by a memory alarm: its next basic.publish must wait.
     bool is_blocked = false;
-    /// Its consumers are paused until it has read its output.
+    /// The client reads too slowly, so its consumers are paused until `output` has been sent.
     bool is_congested = false;
     std::string user = {};
-    /// Since when its client cannot be reached, on the scale of `Server::heartbeat_time`.
+    /// Set for a half-open connection: when its client became unreachable, by
+    /// `Server::heartbeat_time`.
     std::optional<sim::WallTime> abandoned_at = {};
-    /// The client's name for its library.
+    /// The name of the client library, as the client has reported it.
     std::string product = {};
     std::string output = {};
 
@@ -54,11 +57,11 @@ struct Connection {
     void send(std::uint16_t channel, Method method, const Writer& arguments = {}) {
         output += method_frame(channel, method, arguments);
     }
-    /// Sends the method's `-ok`, unless the client has asked for none.
+    /// Sends the `-ok` reply to the command, unless the client has set no-wait.
     void confirm(const Command& command, const Writer& arguments = {});
 };
 
-/// Executes AMQP commands on a node, and writes what follows to the connections' output.
+/// Executes AMQP commands on a `Node`, and writes replies and deliveries to `Connection::output`.
 class Server {
 public:
     explicit Server(const Options& options);
@@ -67,45 +70,49 @@ public:
     const Node& node() const { return node_; }
     const std::map<OwnerId, Connection>& connections() const { return connections_; }
     Connection& connection_of(ChannelId channel) { return connections_.at(channel >> 16U); }
-    /// Forgets all that clients have declared and published. None may be connected.
+    /// Forgets everything that clients have declared and published. No client may be connected.
     void reset();
-    /// Creates a durable queue of the default type, whose settings the first declaration may
-    /// change.
+    /// Creates a queue that no client has declared, as a durable queue of the default type. The
+    /// first declaration may change its settings.
     void guess_queue(const std::string& name);
 
     Connection& open(std::uint16_t port);
     void close(Connection& connection);
-    /// In a test, throws ProtocolViolation for what is malformed or unsupported.
+    /// Executes a command. In a test, throws ProtocolViolation if it is malformed or unsupported.
     void execute(Connection& connection, const Command& command);
-    /// Returns false if the consumer can get nothing.
+    /// Delivers one message to the consumer. Returns false if none is deliverable.
     bool deliver(ConsumerId consumer);
-    /// RabbitMQ's memory alarm: whether the command is a basic.publish that must wait until
-    /// consumers have made room. It tells the client when the wait starts and ends.
+    /// Simulates RabbitMQ's memory alarm. Returns true if the command is a basic.publish that must
+    /// wait until consumers have freed memory. Notifies the client when the wait starts and ends.
     bool blocks(Connection& connection, const Command& command);
-    /// Tells the client that its publishing waits, or goes on.
+    /// Blocks or unblocks publishing, and notifies a client that supports connection.blocked.
     void set_blocked(Connection& connection, bool is_blocked) const;
     /// Pauses or resumes the connection's consumers.
     void set_congested(Connection& connection, bool is_congested);
-    /// Tells clients what the node has done, and delivers what needs no step. Call it after any
-    /// change. Returns the events since the last call.
+    /// Sends the node's notices to the clients, and makes the deliveries that the trial loop does
+    /// not control. Call it after any change. Returns the events since the last call.
     std::vector<Event> flush();
 
     /// The node's clock never goes back, so it may be ahead of the clients' clocks by this much.
     sim::Duration clock_ahead{};
     void advance(sim::WallTime now);
     std::optional<sim::WallTime> next_heartbeat() const;
-    /// The broker under test stops its clock while workers work, so heartbeats have their own.
+    /// The clock for heartbeats. A test stops the broker's clock while workers are busy, so
+    /// heartbeats then follow a separate clock, which `pass_client_time` advances.
     sim::WallTime heartbeat_time() const { return has_client_time() ? client_time_ : node_.now(); }
-    /// Returns the ports of the connections that it has dropped.
+    /// Advances the clients' clock. Returns the ports of the connections that were dropped for
+    /// missed heartbeats.
     std::vector<std::uint16_t> pass_client_time(sim::Duration time);
-    /// One trial must not pay for the time that was skipped in the last.
+    /// Restarts all heartbeat timeouts, so that time skipped in one trial cannot disconnect a
+    /// client in the next.
     void forget_silence();
 
-    // Faults.
+    // The next five functions are used to inject faults.
     void time_out(ChannelId channel, sim::Duration timeout);
     void cancel(ConsumerId consumer);
     void restart();
-    /// Closes the socket without a word, as after missed heartbeats.
+    /// Closes the socket without sending connection.close, as RabbitMQ does after missed
+    /// heartbeats.
     void drop(OwnerId connection);
     /// Answers the basic.publish with basic.nack.
     static void fail_publish(Connection& connection, const Command& command);
@@ -133,7 +140,8 @@ private:
     void declare_queue(Connection& connection, Channel& channel, const Command& command);
     void bind(Connection& connection, const Channel& channel, const Command& command);
     void delete_queue(Connection& connection, const Channel& channel, const Command& command);
-    /// The queue that the command's first text names. A test creates it if it is unknown.
+    /// Returns the queue that `command.texts[0]` names. In a test, an unknown queue may be created
+    /// first (see `assume_queue`).
     const Queue& named_queue(const Connection& connection, const Channel& channel,
                              const Command& command);
     const Queue& open_reply_queue(const Connection& connection, Channel& channel, bool is_auto_ack);
@@ -157,7 +165,8 @@ private:
     sim::WallTime client_time_{};
     OwnerId last_connection_ = 0;
     std::uint64_t last_name_ = 0;
-    /// Nobody has declared these, so the first declaration decides their settings.
+    /// Queues and exchanges that were created without a declaration. Their first declaration
+    /// decides their settings.
     std::set<std::string> guessed_queues_;
     std::set<std::string> guessed_exchanges_;
     WorkQueues work_queues_{options_.has_own_publishers};

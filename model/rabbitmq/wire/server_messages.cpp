@@ -1,4 +1,4 @@
-// Publishing, consuming and acknowledging.
+// The part of `Server` that handles publishing, consuming and acknowledging.
 
 #include <algorithm>
 
@@ -9,7 +9,7 @@
 namespace redeliver::model::rabbitmq::wire {
 namespace {
 
-/// What basic.deliver and basic.get-ok have in common.
+/// Writes the arguments that basic.deliver and basic.get-ok have in common.
 Writer& describe(Writer& out, const Delivery& delivery) {
     return out.number(delivery.tag, 8)
         .number(delivery.earlier_deliveries > 0 ? 1 : 0, 1)
@@ -23,7 +23,8 @@ void send_confirm(Connection& connection, std::uint16_t number, Method method) {
         connection.send(number, method, Writer().number(++channel.published, 8).number(0, 1));
 }
 
-/// Beyond this, messages stay in their queue, where they count towards its limits.
+/// Deliveries to a connection pause when this many bytes wait to be sent to it. Further messages
+/// stay in their queue, where they count towards its limits.
 constexpr std::size_t max_undelivered_output = std::size_t{1} << 20U;
 
 }  // namespace
@@ -121,10 +122,10 @@ bool Server::has_room_for(std::size_t bytes) const {
 bool Server::blocks(Connection& connection, const Command& command) {
     if (options_.is_test || command.method != Method::basic_publish) return false;
     const std::size_t bytes = memory_needed(command);
-    // A message that can never fit is refused instead.
+    // A message that is larger than the whole memory limit does not wait. `publish` refuses it.
     const bool waits = connection.state == Connection::State::open &&
                        bytes <= options_.max_memory && !has_room_for(bytes);
-    // The server does not read the heartbeats of a blocked client, so it must not miss them.
+    // The server does not read from a blocked client, so it must not time out its heartbeats.
     if (waits || connection.is_blocked) connection.last_input = node_.now();
     if (connection.is_blocked == waits) return waits;
     if (waits)
@@ -225,7 +226,8 @@ std::vector<Event> Server::flush() {
         else
             send_cancel(notice.channel, notice.consumer_tag);
     }
-    // A delivery can uncover an expired message, whose dead letter goes to an earlier queue.
+    // Repeat until nothing is delivered. A delivery can move an expired message to the head of its
+    // queue, and its dead letter can go to a queue that this loop has already passed.
     for (bool has_delivered = true; std::exchange(has_delivered, false);)
         for (const auto& [name, queue] : node_.queues())
             if (!options_.is_test || !work_queues_.carries_work(queue))

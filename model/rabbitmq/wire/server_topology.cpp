@@ -1,4 +1,4 @@
-// Exchanges, queues and bindings.
+// The part of `Server` that declares, binds and deletes exchanges and queues.
 
 #include "model/rabbitmq/wire/arguments.h"
 #include "model/rabbitmq/wire/server.h"
@@ -21,7 +21,8 @@ void Server::guess_queue(const std::string& name) {
     guessed_queues_.insert(name);
 }
 
-// In production somebody else has often declared what a worker uses. A definitions file says what.
+// In a test, creates a queue that a worker uses without declaring it. In production, another
+// program has often declared it. If a definitions file lists the queues, none is created.
 void Server::assume_queue(const std::string& name) {
     if (!options_.is_test || definitions_.has_queues() || node_.queues().contains(name) ||
         name.empty() || name.starts_with("amq.") || node_.queues().size() >= max_queues)
@@ -86,7 +87,8 @@ void Server::declare_exchange(Connection& connection, const Command& command) {
 void Server::declare_queue(Connection& connection, Channel& channel, const Command& command) {
     std::string name = command.texts[0];
     if (name.starts_with(reply_to_name)) {
-        // This creates nothing. It tells a responder whether the requester is still there.
+        // Declaring a direct reply-to queue creates nothing. A responder does it to check whether
+        // the requester is still connected.
         if (name != reply_to_name && !node_.queues().contains(name)) node_.queue_for(name, 0);
         return connection.confirm(command, Writer().short_text(name).number(0, 4).number(1, 4));
     }
@@ -105,7 +107,8 @@ void Server::declare_queue(Connection& connection, Channel& channel, const Comma
                                          .is_auto_delete = command.bit(3),
                                          .owner = command.bit(2) ? connection.id : 0});
         if (guessed_queues_.contains(name) && node_.queues().contains(name)) {
-            Node().declare_queue(name, settings);  // It refuses invalid settings.
+            // A scratch node throws if the settings are invalid.
+            Node().declare_queue(name, settings);
             node_.change_queue(name, settings);
         }
         guessed_queues_.erase(name);

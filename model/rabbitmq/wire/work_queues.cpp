@@ -13,7 +13,7 @@ void WorkQueues::note_binding(const Queue& queue, const std::string& exchange,
                               const std::string& key) {
     if (!is_temporary(queue) && !is_generated(queue.name)) return;
     binding_keys_[exchange].insert(key);
-    // Any word matches a wildcard of a topic exchange.
+    // Turn the binding key into a routing key that matches it. Any word matches a topic wildcard.
     std::string routing_key = key;
     std::ranges::replace_if(
         routing_key, [](char c) { return c == '*' || c == '#'; }, 'x');
@@ -27,12 +27,13 @@ void WorkQueues::note_read(const Queue& queue) {
 }
 
 void WorkQueues::pass_time(sim::Duration time, const Node& node) {
-    // Celery reads its control queues for a second or two before it reads its tasks.
+    // Wait before temporary queues count as work queues. Celery, for example, reads its control
+    // queues for a second or two before it reads its task queue.
     constexpr std::chrono::seconds enough{5};
     if (route_ || has_read_lasting_queue_) return;
     for (const auto& [id, consumer] : node.consumers()) {
         const auto binding = bindings_.find(consumer.queue);
-        // Without a binding, no producer can know a queue that the broker has named.
+        // Skip a server-named queue without a binding: no producer can reach it.
         if (binding == bindings_.end() && consumer.queue.starts_with("amq.")) continue;
         waited_ += time;
         if (waited_ < enough) return;

@@ -10,40 +10,43 @@
 
 namespace redeliver::model::rabbitmq::wire {
 
-/// Whether it is exclusive or auto-delete.
+/// Whether the queue is exclusive or auto-delete.
 bool is_temporary(const Queue& queue);
 
-/// Which queues carry the work in a test.
+/// Decides which queues are work queues: those that carry the messages of a test.
 ///
 /// Exclusive and auto-delete queues usually carry a library's own traffic, such as replies. They
-/// count only if the workers read nothing else.
+/// count as work queues only if the workers read no other queue.
 class WorkQueues {
 public:
-    /// How a message gets into such a queue.
+    /// The exchange and the routing key with which a message reaches a temporary queue.
     struct Route {
         std::string exchange;
         std::string routing_key;
     };
 
-    /// With `counts_generated`, a queue that the broker has named always carries work once it is
-    /// bound. No message can be published to such a queue by its name.
+    /// If `counts_generated` is true, a server-named queue (`amq.gen-...`) is a work queue as soon
+    /// as it is bound. Producers cannot publish to such a queue by its name.
     explicit WorkQueues(bool counts_generated) : counts_generated_(counts_generated) {}
 
     void note_binding(const Queue& queue, const std::string& exchange, const std::string& key);
     void note_read(const Queue& queue);
-    /// Workers that have read only temporary queues for a while are taken to work on those.
+    /// Notes that time has passed. If the workers have read only temporary queues for 5 s, those
+    /// become the work queues.
     void pass_time(sim::Duration time, const Node& node);
-    /// The workers start again, and will make new queues.
+    /// Forgets the queues seen so far, because the workers restart and will declare new ones.
     void reset();
 
     bool carries_work(const Queue& queue) const;
-    /// Whether a temporary queue would get such a message, if it had not gone with its client.
+    /// Whether a temporary queue has ever had a binding that matches this exchange and key. The
+    /// queue may have been deleted with its client since.
     bool had_listener(const std::string& exchange, ExchangeType type, const std::string& key) const;
-    /// A temporary queue goes by the name of its exchange, because its own name changes.
+    /// Returns a stable name for the queue. A temporary work queue is named after its exchange,
+    /// because its own name changes.
     std::string name_of(const std::string& queue) const;
-    /// Those that clients have read, by `name_of`, in order of the first read.
+    /// The work queues that clients have read, as `name_of` names them, in order of the first read.
     const std::vector<std::string>& read() const { return read_; }
-    /// Set if temporary queues carry the work.
+    /// How to publish to the work queues. It is set only if they are temporary queues.
     const std::optional<Route>& route() const { return route_; }
 
 private:
@@ -55,7 +58,7 @@ private:
     std::vector<std::string> read_;
     /// The first binding of each temporary queue.
     std::map<std::string, Route> bindings_;
-    /// The keys of all their bindings so far, by exchange.
+    /// For each exchange, the keys of all bindings that temporary queues have had to it.
     std::map<std::string, std::set<std::string>> binding_keys_;
     std::optional<Route> route_;
     bool has_read_lasting_queue_ = false;
