@@ -71,7 +71,8 @@ void Broker::advance(sim::WallTime now) {
             if (write.message == old_offset) write.message = last_offset_;
     }
     const sim::Duration interval = options_.transaction_check_interval;
-    // The real scan sleeps for its interval, so a clock that is set back does not hold it up.
+    // The next scan is at most one interval away, even if the clock was set back. The real broker
+    // sleeps between scans, so its wall clock does not matter.
     sim::WallTime scan = std::min(next_scan_.value_or(now + interval), now + interval);
     if (scan <= now) {
         if (!is_stalled()) check_half_messages();

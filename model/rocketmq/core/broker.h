@@ -15,7 +15,7 @@ namespace redeliver::model::rocketmq {
 
 /// A position in the commit log, from 1. The model also uses it as the offset in a queue.
 using Offset = std::uint64_t;
-/// Identifies one run of a consumer. A restarted consumer has a new one.
+/// Identifies one consumer instance. A restarted consumer gets a new id.
 using ClientId = std::uint64_t;
 
 inline constexpr std::uint32_t default_max_reconsume_times = 16;
@@ -72,26 +72,32 @@ public:
     /// Flushes, delivers delayed messages, checks half messages and expires consumers.
     void advance(sim::WallTime now);
     std::optional<sim::WallTime> next_deadline() const;
-    /// The same for messages that wait for a delay, a check, the disk or an abandoned lock.
+    /// Like `next_deadline`, but only for deadlines that a message waits for: a delay, a
+    /// transaction check, a stalled disk, or the lock of a consumer that is gone.
     std::optional<sim::WallTime> next_message_deadline() const;
     std::vector<Event> take_events() { return std::exchange(events_, {}); }
 
-    /// Returns nothing for an illegal message. With a producer group, it stores a half message.
+    /// Stores a message and returns its offset, or nullopt if the message is illegal. With a
+    /// producer group, it stores a half message, which consumers cannot see until its transaction
+    /// commits.
     std::optional<Offset> send(const Message& message, std::uint64_t message_id,
                                const std::optional<std::string>& producer_group = {});
     bool is_flushed(Offset offset) const { return !unflushed_.contains(offset); }
-    /// Whether consumers must wait for a stalled disk. With synchronous flush they see only what
-    /// is flushed.
+    /// Whether consumers must wait for a stalled disk. With synchronous flush, they see only
+    /// messages that are on disk.
     bool is_stalled() const { return options_.flush == Flush::sync && next_flush_; }
-    /// The broker does not look at earlier results, so every commit queues a copy: also a second
-    /// one, and one after a rollback or after parking. `check` is the check that this answers, or 0
-    /// for the sender's own result. The real broker copies the half message at each check,
-    /// so only a result for the latest copy stops the checks.
+    /// Commits or rolls back a half message. The broker ignores earlier results, so every commit
+    /// queues a copy, even after another commit, a rollback or parking.
+    ///
+    /// `check` is the number of the transaction check that this call answers, or 0 for the sender's
+    /// own result. The real broker copies the half message at each check, so only a result for the
+    /// latest copy stops the checks.
     void end_transaction(Offset half, TransactionState state, std::uint32_t check = 0);
 
     /// Adds the consumer to the group, or keeps it there.
     void heartbeat(const std::string& group, ClientId client);
-    /// The consumer's queues, by AllocateMessageQueueAveragely for each topic.
+    /// Returns the queues that AllocateMessageQueueAveragely assigns to the consumer, for each
+    /// topic.
     std::vector<QueueId> share(const std::string& group, ClientId client) const;
     /// The consumer leaves its group. Its locks stay until their leases end.
     void disconnect(ClientId client);
@@ -102,21 +108,24 @@ public:
     /// The first message of the queue at or after this offset, or null.
     const Stored* pull(const QueueId& queue, Offset from) const;
     Offset committed(const std::string& group, const QueueId& queue) const;
-    /// Accepts any offset from any consumer, even one that moves the group back.
+    /// Commits the group's offset. Any consumer may commit any offset, even one that moves
+    /// backwards.
     void commit(const std::string& group, const QueueId& queue, Offset next);
-    /// Stores a copy for a retry at level 3 + reconsume times, or as a dead letter.
+    /// Stores a copy of a failed message for a retry, at delay level 3 + `reconsume_times`. After
+    /// `max_reconsume_times` retries, the copy goes to the dead-letter queue instead.
     void send_back(const std::string& group, Stored message, std::uint32_t max_reconsume_times);
 
-    /// Forgets consumers and locks. The operating system still has the unflushed messages.
+    /// Simulates a crash of the process, which loses consumers and locks. Unflushed messages
+    /// survive in the page cache.
     void crash();
-    /// Also loses the unflushed messages.
+    /// Like `crash`, but also loses the unflushed messages.
     void lose_machine();
 
     const Options& options() const { return options_; }
     const std::map<Offset, Stored>& log() const { return log_; }
     bool has_topic(const std::string& name) const { return queue_counts_.contains(name); }
     bool has_group(const std::string& name) const { return groups_.contains(name); }
-    /// The messages that are delayed, half or not yet consumed by a group.
+    /// The messages that are delayed, that are half messages, or that a group has not consumed yet.
     std::set<Offset> outstanding() const;
 
 private:
@@ -126,25 +135,26 @@ private:
     };
     struct Group {
         std::string topic;
-        /// For the queues of its topic and its retry queue.
+        /// The group's committed offset in each queue of its topic, and in its retry queue.
         std::map<QueueId, Offset> committed;
         /// The highest offsets that were ever committed.
         std::map<QueueId, Offset> reached;
         std::map<QueueId, Lock> locks;
-        /// When each consumer expires.
+        /// The group's consumers, each with the time at which it expires without a heartbeat.
         std::map<ClientId, sim::WallTime> members;
     };
     struct Write {
-        /// Where the message is now. A rollback has no message.
+        /// The written message's current offset, or 0 for a rollback, which writes no message.
         Offset message = 0;
-        /// The half message that this write has ended, if any.
+        /// The half message that this write has committed or rolled back, or 0.
         Offset half = 0;
     };
 
-    /// Appends to the commit log, and reports it.
+    /// Appends the message to the commit log, records an event, and schedules the flush.
     Offset write(Stored message, Event::Kind kind, Offset ended_half = 0);
     void schedule_flush(Offset offset, Write write);
-    /// Gives the message the next offset, and files it by its state.
+    /// Stores the message at the next offset, and adds it to `queues_`, `timers_` or `halves_`,
+    /// depending on its state.
     Stored& place(Stored message);
     Stored remove(Offset offset);
     sim::Duration delay_of(std::uint32_t level) const;

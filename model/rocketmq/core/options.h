@@ -8,10 +8,10 @@
 
 #include "sim/time.h"
 
-/// What users of the RocketMQ model configure and send. The defaults are those of RocketMQ 5.
+/// The options and the message types of the RocketMQ model. The defaults are those of RocketMQ 5.
 namespace redeliver::model::rocketmq {
 
-/// 1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h
+/// Returns RocketMQ's 18 delay levels: 1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h.
 std::vector<sim::Duration> default_delay_levels();
 
 /// The first level, from 1, that is strictly longer than the delay, or else the last level. The
@@ -36,27 +36,28 @@ struct Options {
     std::vector<TopicOptions> topics = {};
     std::vector<GroupOptions> groups = {};
 
-    /// flushDiskType
+    /// flushDiskType: whether a send waits until its message is on disk.
     Flush flush = Flush::async;
     /// flushIntervalCommitLog: an asynchronous flush follows a write after this time.
     sim::Duration flush_interval = std::chrono::milliseconds{500};
     /// syncFlushTimeout: after this time a send returns FLUSH_DISK_TIMEOUT.
     sim::Duration sync_flush_timeout = std::chrono::seconds{5};
-    /// A slow disk: nothing is flushed until this time after the broker's first write.
+    /// Simulates a slow disk: nothing is flushed for this long after the broker's first write.
     sim::Duration disk_stall = {};
 
-    /// messageDelayLevel
+    /// messageDelayLevel: the delay of each level, starting with level 1.
     std::vector<sim::Duration> delay_levels = default_delay_levels();
     /// timerPrecisionMs. A timer is rounded up to a multiple of this.
     sim::Duration timer_precision = std::chrono::seconds{1};
-    /// timerMaxDelaySec
+    /// timerMaxDelaySec: the broker refuses a message whose timer is further ahead than this.
     sim::Duration timer_max_delay = std::chrono::hours{72};
 
-    /// transactionTimeOut: a younger half message is not checked.
+    /// transactionTimeOut: the broker checks a half message only when it is older than this.
     sim::Duration transaction_timeout = std::chrono::seconds{6};
-    /// transactionCheckInterval
+    /// transactionCheckInterval: how often the broker scans for half messages to check.
     sim::Duration transaction_check_interval = std::chrono::seconds{30};
-    /// transactionCheckMax: the scan after the last check parks the message.
+    /// transactionCheckMax: after this many checks, the next scan gives up on a half message. It
+    /// parks the message where no consumer sees it.
     std::uint32_t transaction_check_max = 15;
 
     /// A queue lock that is not renewed ends after this time.
@@ -68,7 +69,8 @@ struct Options {
 struct Message {
     std::string topic;
     std::string body = {};
-    /// Chooses the queue, modulo the number of queues. Without it, the queues take turns.
+    /// The message goes to queue `sharding_key % queues`. Without a key, queues are used round
+    /// robin.
     std::optional<std::uint32_t> sharding_key = {};
     /// setDelayTimeLevel, from 1. A level above the last one counts as the last one.
     std::uint32_t delay_level = 0;
@@ -87,7 +89,7 @@ enum class SendStatus : std::uint8_t {
     failed
 };
 
-/// LocalTransactionState
+/// The result of a producer's local transaction: LocalTransactionState in the Java client.
 enum class TransactionState : std::uint8_t { commit, rollback, unknown };
 
 }  // namespace redeliver::model::rocketmq

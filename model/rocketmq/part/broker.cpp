@@ -16,7 +16,8 @@ const PartInfo& rocketmq_part() {
 
 SimulatedBroker::SimulatedBroker(const queue::Host& host, Options options)
     : Server(host.world), core_(std::move(options)) {
-    // Faults can name only the operations that the world knows before the trial starts.
+    // Register all operations here, because a fault can name only those that are known before the
+    // trial starts.
     for (const char* const name : {"SendMessage", "EndTransaction", "CheckTransactionState",
                                    "PullMessage", "UpdateConsumerOffset", "ConsumerSendMsgBack",
                                    "LockBatchMQ", "UnlockBatchMQ", "HeartBeat"})

@@ -36,7 +36,7 @@ private:
     std::optional<sim::WallTime> next_deadline() const final { return core_.next_deadline(); }
     void on_disconnect(sim::SessionNumber session) final;
     void on_crash(sim::CrashOf what) final;
-    /// Records the core's events, which a request of this node has caused.
+    /// Records the events of `core_` as steps. `client` is the node that has caused them.
     void record_events(sim::NodeId client);
     Received received(const Stored& message) const;
     template <Action action>
@@ -47,18 +47,19 @@ private:
                        Step<action>{{world().intern(place), world().intern(text),
                                      static_cast<std::uint32_t>(node()), count}});
     }
-    /// Blocks the calling process. Returns nothing if the request fails or gets no reply.
+    /// Sends a request and blocks until its reply. Returns nullopt if it fails or gets no reply.
     std::optional<queue::Reply> call(sim::ConnectionId connection, std::string_view operation,
                                      sim::Subject about, queue::Request request);
 
-    /// The producers of a group that answer checks, and the checks that wait for one of them.
+    /// For one producer group: the producers that answer transaction checks, and the pending
+    /// checks.
     struct Checks {
         std::set<sim::SessionNumber> producers;
         std::deque<Received> waiting;
     };
 
     Broker core_;
-    /// The subject of each msgId, which counts from 1.
+    /// The simulated message for each msgId, at index msgId - 1.
     std::vector<sim::Subject> subjects_;
     std::map<std::string, Checks> checks_;
     /// The latest session of each consumer.

@@ -19,12 +19,13 @@ using queue::Caller;
 using queue::calling_process;
 using queue::Reply;
 
-/// One more than retryTimesWhenSendFailed.
+/// The first attempt, plus the Java client's default of 2 for retryTimesWhenSendFailed.
 constexpr int send_attempts = 3;
 constexpr sim::Duration long_poll = 15s;
 /// The pause after a failed request, and between attempts to take a lock.
 constexpr sim::Duration retry_pause = 1s;
-/// A concurrent listener gets a message again after this time if it could not be sent back.
+/// If a failed message cannot be sent back to the broker, a concurrent consumer retries it locally
+/// after this delay.
 constexpr sim::Duration local_retry_delay = 5s;
 
 Reply reply_with(const Received& message) {
@@ -44,7 +45,8 @@ Producer::Sent Producer::store(sim::Subject about, const Message& message,
     broker_.subjects_.push_back(about);
     const Options& options = broker_.core_.options();
     const bool is_sync = options.flush == Flush::sync;
-    // Only a stalled disk makes a send wait.
+    // A send waits for the flush only if the disk can stall. Otherwise a synchronous flush is
+    // instant.
     const sim::Duration wait =
         is_sync && options.disk_stall > 0s ? options.sync_flush_timeout : sim::Duration{};
     const auto execute = [&mq = broker_, about, message, transaction_group, is_sync, wait,
@@ -112,7 +114,8 @@ void Producer::answer_checks(std::function<TransactionState(const Received&)> ch
         [&mq = broker_, group = group_, check = std::move(check)](sim::Process& self) {
             Producer producer(mq, group);
             while (true) {
-                // The real broker pushes a check. A long poll has the same effect.
+                // The real broker pushes transaction checks to the producer. The model uses a long
+                // poll, which has the same effect.
                 const auto half = std::make_shared<Received>();
                 const auto execute = [&mq, group, half](const Caller& caller) {
                     auto& [producers, waiting] = mq.checks_[group];
@@ -138,7 +141,8 @@ public:
         : mq_(broker),
           options_(std::move(options)),
           connection_(broker.connect()),
-          // Real client ids start with the host's address, and queues are assigned in their order.
+          // Build the id from the node first. Real client ids start with the host's address, and
+          // queues are assigned in the order of the ids.
           id_(static_cast<ClientId>(calling_process().node()) << 32U |
               ++broker.consumers_started_) {}
 
@@ -205,7 +209,8 @@ public:
 
     /// Takes or renews the locks of an orderly consumer. It is also the heartbeat of any consumer.
     void lock(std::string_view operation) {
-        // For each queue, whether the client holds the lock: in the request and then in the reply.
+        // Whether the client holds each queue's lock. The request carries the client's view, and
+        // the broker overwrites it with the result.
         const auto locks = std::make_shared<std::map<QueueId, bool>>();
         if (is_orderly())
             for (const auto& [id, queue] : queues_) (*locks)[id] = may_consume(queue);
@@ -234,9 +239,10 @@ public:
     }
 
 private:
-    /// What the Java client calls a ProcessQueue.
+    /// The client's state for one assigned queue. The Java client calls it a ProcessQueue.
     struct Queue {
-        /// 0 until the first pull, which starts at the group's offset.
+        /// The next offset to pull. It is 0 until the first pull, which starts at the group's
+        /// offset.
         Offset next = 0;
         std::set<Offset> unfinished;
         std::multimap<sim::Instant, Received> retries;
@@ -244,7 +250,8 @@ private:
 
         Offset offset_to_commit() const { return unfinished.empty() ? next : *unfinished.begin(); }
     };
-    /// What a pull says about one queue.
+    /// The part of a pull request for one queue: whether to read it, from where, and what to
+    /// commit.
     struct Position {
         bool is_read = false;
         Offset next = 0;
@@ -263,14 +270,16 @@ private:
                 calling_process().wall_now() - *queue.locked_at <= options_.lock_validity);
     }
 
-    /// The end if a rebalance has taken the queue away. The client then ignores the result.
+    /// Finds the queue in which the message is unfinished. Returns `queues_.end()` if a rebalance
+    /// has taken that queue away. The client then ignores the listener's result.
     std::map<QueueId, Queue>::iterator queue_of(const Received& message) {
         return std::ranges::find_if(queues_, [&](const auto& each) {
             return each.second.unfinished.contains(message.offset);
         });
     }
 
-    /// Runs on the broker, again and again until it has a result.
+    /// The broker's side of a pull. The long poll calls it repeatedly, until there is a message or
+    /// a new queue assignment, or the poll times out.
     static Reply serve_pull(SimulatedBroker& mq, const std::string& group, ClientId client,
                             const std::map<QueueId, Position>& positions, sim::NodeId node,
                             Pulled& result) {

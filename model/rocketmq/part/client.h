@@ -22,19 +22,22 @@ struct Received {
     std::uint64_t message_id = 0;
     /// The position in the commit log, as in offsetMsgId. Each stored copy has its own.
     std::uint64_t offset = 0;
-    /// 0 at first. A redelivery after a crash or a rebalance does not count.
+    /// How often the message has been retried after a failure. A redelivery after a crash or a
+    /// rebalance does not count.
     std::uint32_t reconsume_times = 0;
-    /// For a half message, the number of this check, from 1.
+    /// For a half message, the number of this transaction check, counted from 1.
     std::uint32_t check = 0;
 };
 
-/// A producer, for the actor that made it. Its calls throw std::logic_error for an unknown topic.
+/// A producer, owned by the actor that created it. Sending to an unknown topic throws
+/// std::logic_error.
 class Producer {
 public:
     Producer(SimulatedBroker& broker, std::string group);
 
-    /// Tries twice more if the connection fails, but not after a timeout. The message counts as
-    /// accepted for `none_lost` if the status is `ok` or `flush_disk_timeout`.
+    /// Sends a message. It retries twice if the connection fails, but not after a timeout. The
+    /// promise `none_lost` counts the message as accepted if the status is `ok` or
+    /// `flush_disk_timeout`.
     SendStatus send(sim::Subject about, const Message& message);
 
     /// sendMessageInTransaction. Sends a half message, calls `execute_local` only if the status is
@@ -68,33 +71,38 @@ enum class Listener : std::uint8_t { concurrent, orderly };
 struct ConsumerOptions {
     std::string group;
     Listener listener = Listener::concurrent;
-    /// maxReconsumeTimes. The default is 16 for a concurrent listener, and no limit for an orderly.
+    /// maxReconsumeTimes. The default is 16 for a concurrent listener, and no limit for an orderly
+    /// one.
     std::optional<std::uint32_t> max_reconsume_times = {};
-    /// suspendCurrentQueueTimeMillis: an orderly listener gets a failed message again after this.
+    /// suspendCurrentQueueTimeMillis: the delay before an orderly listener retries a failed
+    /// message.
     sim::Duration suspend_time = std::chrono::seconds{1};
     /// An orderly consumer renews its locks this often, and trusts a lock for `lock_validity`.
     sim::Duration lock_renewal = std::chrono::seconds{20};
     sim::Duration lock_validity = std::chrono::seconds{30};
 };
 
-/// A push consumer, for the actor that made it. The consumers of a group share its queues. Call
-/// `listen`, or else call `take` and then `succeed` or `fail` for each message. With a concurrent
-/// listener, other threads of the node may call those two, in any order.
+/// A push consumer, owned by the actor that created it. The consumers of a group divide its queues
+/// among them. Either call `listen`, or call `take` and then `succeed` or `fail` for each message.
+/// With a concurrent listener, other threads of the node may call `succeed` and `fail`, in any
+/// order.
 class Consumer {
 public:
     /// Throws std::logic_error if the broker's options have no such group.
     Consumer(SimulatedBroker& broker, ConsumerOptions options);
 
-    /// Calls the listener for one message at a time, forever. It returns whether it has succeeded.
+    /// Calls the listener for one message at a time, forever. The listener returns true for
+    /// success.
     [[noreturn]] void listen(const std::function<bool(const Received&)>& listener);
 
-    /// Waits up to 15 s for the next message. It can return nothing earlier; then call it again.
+    /// Waits up to 15 s for the next message. If it returns nullopt, even early, call it again.
     std::optional<Received> take();
-    /// CONSUME_SUCCESS. Returns false if the broker has not confirmed the new offset, which the
-    /// next pull then carries.
+    /// Reports CONSUME_SUCCESS and commits the offset. Returns false if the broker has not
+    /// confirmed the commit. The next pull then sends the offset again.
     bool succeed(const Received& message);
-    /// RECONSUME_LATER sends the message back to the broker for a retry or as a dead letter. For an
-    /// orderly listener this is SUSPEND_CURRENT_QUEUE_A_MOMENT, and `take` returns it again.
+    /// Reports RECONSUME_LATER, which sends the message back to the broker for a retry or as a dead
+    /// letter. An orderly listener reports SUSPEND_CURRENT_QUEUE_A_MOMENT instead, and `take`
+    /// returns the message again.
     void fail(const Received& message);
 
 private:

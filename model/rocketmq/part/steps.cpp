@@ -1,4 +1,4 @@
-// How the steps of RocketMQ read in timelines and explanations.
+// How timelines and explanations show the steps of RocketMQ.
 
 #include "model/rocketmq/part/steps.h"
 
@@ -21,7 +21,7 @@ struct Wording {
     Mark mark = Mark::none;
 };
 
-/// In the order of Action.
+/// The texts for each value of `Action`, in the order of that enum.
 constexpr auto wordings = std::to_array<Wording>({
     {"SendReturned", "send", "returns {text}", "{who} sends {message}, and gets {text}", 72,
      Meaning::accepted},

@@ -9,11 +9,11 @@
 namespace redeliver::model::rocketmq {
 
 enum class Action : std::uint8_t {
-    // These happen in a client.
+    // Actions of a client.
     accepted,
     transaction_committed,
     redelivered_locally,
-    // These happen in the broker.
+    // Actions of the broker.
     queued,
     delayed,
     due,
@@ -40,7 +40,7 @@ inline constexpr sim::StepKind first_rocketmq_kind = first_part_kind + 104;
 struct StepFields {
     sim::Name place;  ///< A queue, a topic or a producer group.
     sim::Name text;
-    std::uint32_t server;  ///< A node.
+    std::uint32_t server;  ///< The broker's sim::NodeId.
     std::uint32_t count;
 };
 
