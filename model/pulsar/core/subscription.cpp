@@ -7,7 +7,8 @@ namespace redeliver::model::pulsar {
 
 namespace {
 
-/// Pulsar uses Murmur3 and hash ranges, so it assigns a given key to a different consumer.
+/// A simple hash for key-shared subscriptions. Real Pulsar uses Murmur3 and hash ranges, so it may
+/// assign a given key to a different consumer.
 std::size_t hash_of(const std::string& key) {
     std::uint32_t hash = 0;
     for (const char each : key) hash = 31 * hash + static_cast<unsigned char>(each);
@@ -31,7 +32,8 @@ void Subscription::advance(sim::WallTime now) {
     if (failover_ends_ && *failover_ends_ <= now) failover_ends_.reset();
 }
 
-/// A failover subscription has no delayed messages, so at most one of the two is set.
+/// A failover subscription has no delayed messages, so there is never both a failover deadline and
+/// a message deadline.
 std::optional<sim::WallTime> Subscription::next_deadline() const {
     return failover_ends_ ? failover_ends_ : messages_.next_deadline();
 }
@@ -66,7 +68,8 @@ bool Subscription::may_take(ConsumerId consumer, const StoredMessage& message) c
     if (type_ == SubscriptionType::shared) return true;
     if (type_ != SubscriptionType::key_shared) return consumer == consumers_.front();
     if (consumer != consumers_[hash_of(message.key) % consumers_.size()]) return false;
-    // A key that has moved to a new consumer waits until its old consumer holds none of it.
+    // If a key has moved to a new consumer, its messages wait until the old consumer holds no
+    // unacknowledged message with that key.
     return std::ranges::none_of(messages_.entries(), [&](const auto& each) {
         const Messages::Entry& entry = each.second;
         return entry.lease && entry.lease->holder != consumer && entry.payload.key == message.key;

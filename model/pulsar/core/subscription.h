@@ -10,7 +10,8 @@
 #include "model/queue/core/leased_queue.h"
 #include "sim/names.h"
 
-/// Apache Pulsar. Every rule follows its documentation; none was compared with a real broker.
+/// A model of an Apache Pulsar subscription. Every rule follows Pulsar's documentation. None was
+/// compared with a real broker.
 namespace redeliver::model::pulsar {
 
 using queue::MessageNumber;
@@ -23,8 +24,8 @@ enum class SubscriptionType : std::uint8_t {
     key_shared  ///< The messages of one key go to one consumer at a time.
 };
 
-/// Only these types have delayed delivery, a redelivery count, and redelivery of single messages.
-/// Only the others have cumulative acknowledgement.
+/// Only the two shared types have delayed delivery, a redelivery count, and redelivery of single
+/// messages. Only exclusive and failover subscriptions have cumulative acknowledgement.
 constexpr bool is_shared(SubscriptionType type) {
     return type == SubscriptionType::shared || type == SubscriptionType::key_shared;
 }
@@ -50,7 +51,7 @@ public:
 
     SubscriptionType type() const { return type_; }
     const Messages& messages() const { return messages_; }
-    /// It lives in the broker's memory, and only a request for redelivery raises it.
+    /// The count lives only in the broker's memory. Only a consumer's redelivery request raises it.
     std::uint32_t redelivery_count(MessageNumber number) const;
 
     void add(StoredMessage message, sim::WallTime now, sim::WallTime deliver_at);
@@ -59,7 +60,7 @@ public:
 
     /// Returns false if the subscription is exclusive and has a consumer already.
     bool connect(ConsumerId consumer, sim::WallTime now);
-    /// Releases what the consumer holds, and does not count that as a redelivery.
+    /// Releases the consumer's unacknowledged messages, without raising their redelivery counts.
     Affected disconnect(ConsumerId consumer, sim::WallTime now);
     /// Drops the redelivery counts if no consumer is left. Returns the messages that had one.
     Affected forget_counts_if_idle();
@@ -79,7 +80,7 @@ private:
 
     SubscriptionType type_;
     Messages messages_;
-    /// In the order in which they connected.
+    /// The connected consumers, in the order in which they connected.
     std::vector<ConsumerId> consumers_;
     std::optional<sim::WallTime> failover_ends_;
     std::map<MessageNumber, std::uint32_t> redelivery_counts_;

@@ -139,7 +139,8 @@ void SimulatedBroker::close(ConsumerId consumer, std::string_view why) {
     for (const sim::Subject each : subscription.forget_counts_if_idle())
         record<Happening::count_forgotten>(
             node(), each, {"forget", peer.subscription, "its subscription has no consumer left"});
-    // A report reads the tables at every step, so the peer must outlive its leases.
+    // Erase the peer last. Reports call `tables` at every recorded step, and it looks up the peer
+    // of each message that is still leased.
     peers_.erase(closed);
 }
 

@@ -22,7 +22,7 @@ struct SubscriptionOptions {
     std::string topic;
     std::string name;
     SubscriptionType type = SubscriptionType::exclusive;
-    /// Promises count a message that gets here as dead-lettered.
+    /// If true, promises count a message that reaches this subscription as dead-lettered.
     bool holds_dead_letters = false;
 };
 
@@ -46,10 +46,11 @@ private:
         SubscriptionOptions options;
         Subscription core;
     };
-    /// A connection has one consumer, which has the number of its session.
+    /// The broker's state for one connection. Each connection has one consumer, whose `ConsumerId`
+    /// is the connection's session number.
     struct Peer {
         sim::NodeId node = sim::NodeId::none;
-        /// A key of `subscriptions_`.
+        /// The consumer's subscription, as a key of `subscriptions_`.
         std::string subscription;
         sim::WallTime last_heard{};
         /// Counts the consumer's requests to redeliver everything.
@@ -72,10 +73,10 @@ private:
     void publish(sim::NodeId sender, const std::string& topic, const StoredMessage& message,
                  sim::WallTime deliver_at);
     bool subscribe(const queue::Caller& caller, const std::string& subscription);
-    // These three need a consumer that is connected.
+    // `dispatch`, `acknowledge` and `redeliver` require a connected consumer.
     queue::Reply dispatch(ConsumerId consumer, std::size_t permits);
     void acknowledge(ConsumerId consumer, const queue::Received& message, bool is_cumulative);
-    /// `why` completes "because …".
+    /// `why` is the reason that reports print after "because".
     void redeliver(ConsumerId consumer, MessageNumber number, std::string_view why);
     void close(ConsumerId consumer, std::string_view why);
 

@@ -20,7 +20,7 @@ Producer::Producer(SimulatedBroker& broker, std::string topic)
 
 bool Producer::send(sim::Subject about, Message message) {
     sim::Process& self = calling_process();
-    // Without a delay, the sender's clock must not matter.
+    // Without a delay, use time zero, so that a sender's fast clock cannot delay the message.
     const sim::WallTime deliver_at =
         message.deliver_after > 0s ? self.wall_now() + message.deliver_after : sim::WallTime{};
     const auto execute = [&broker = broker_, topic = topic_, deliver_at,
@@ -43,13 +43,14 @@ struct Consumer::State : std::enable_shared_from_this<State> {
     /// Runs `command` on the broker if this consumer is connected there.
     std::optional<Reply> call(sim::OperationKind operation, sim::Subject about,
                               std::function<Reply(ConsumerId)> command, sim::Duration wait = {});
-    /// The client library's own thread. Its requests are also the keep-alive.
+    /// The client library's background thread. It subscribes and fetches messages, and its requests
+    /// also serve as the keep-alive.
     void run_connection();
     void subscribe();
     std::size_t permits() const;
     void fetch();
     bool acknowledge(const Received& message, bool is_cumulative);
-    /// Replaces any timer that the message has.
+    /// Starts a timer that asks for the message's redelivery. It replaces the message's old timer.
     void redeliver_after(sim::Duration delay, const Received& message, std::string_view why);
     void redeliver(const Received& message, std::string_view why);
     void dead_letter(const Received& message);
@@ -64,16 +65,18 @@ struct Consumer::State : std::enable_shared_from_this<State> {
     std::string path = SimulatedBroker::path_of(options.topic, options.subscription);
     bool is_shared = false;
     bool is_connected = false;
-    /// Tells the failure of a request on an earlier connection from one on this connection.
+    /// Counts connection attempts, so that a late failure on an old connection does not close the
+    /// current one.
     std::uint32_t connections = 0;
-    /// Messages of an earlier epoch were on their way when it asked for a redelivery of all.
+    /// Counts the requests to redeliver all messages. A reply from an earlier epoch was in flight
+    /// during such a request, and is discarded.
     std::uint32_t epoch = 0;
-    /// Each message comes with the step of its arrival.
+    /// Prefetched messages, each with the number of the step at which it arrived.
     std::deque<std::pair<Received, sim::StepNumber>> receiver_queue;
     /// The messages that the application holds, each with the number of its timer, or 0.
     std::map<MessageNumber, std::uint64_t> held;
     std::uint64_t timers = 0;
-    // These are set while they wait for each other.
+    // The application and the fetcher thread wake each other. Each is set only while it waits.
     sim::Process* application = nullptr;
     sim::Process* fetcher = nullptr;
 };
@@ -166,7 +169,7 @@ void Consumer::State::redeliver_after(sim::Duration delay, const Received& messa
     const std::uint64_t timer = held[message.tag] = ++timers;
     calling_process().spawn(
         [state = shared_from_this(), delay, message, why, timer](sim::Process& self) {
-            // While the timer matters, the broker's backlog keeps the trial going.
+            // The timer need not keep the trial running: its unacknowledged message already does.
             self.set_background(true);
             self.sleep_for(delay);
             const auto found = state->held.find(message.tag);
@@ -203,7 +206,8 @@ void Consumer::State::dead_letter(const Received& message) {
         on.publish(peer.node, topic, {message.message, key, message.body}, {});
         return Reply{};
     };
-    // These are two requests, so a crash between them can dead-letter the message twice.
+    // The publish and the acknowledgement are separate requests, so a crash between them can
+    // dead-letter the message twice.
     if (call(broker.send_, message.message, publish)) acknowledge(message, false);
 }
 

@@ -9,22 +9,23 @@
 
 namespace redeliver::model::pulsar {
 
-/// Its `deliveries` is Pulsar's redelivery count plus 1.
+/// With Pulsar, `Received::deliveries` is the redelivery count plus 1.
 using queue::Received;
 
 struct Message {
     std::string key = {};
     std::string body = {};
-    /// Counts on the sender's clock. Exclusive and failover subscriptions ignore it.
+    /// The delivery delay, by the sender's clock. Exclusive and failover subscriptions ignore it.
     sim::Duration deliver_after = {};
 };
 
-/// A producer of one topic, for the actor that made it. It does not retry or deduplicate.
+/// A producer for one topic, owned by the actor that created it. It does not retry or deduplicate.
 class Producer {
 public:
     Producer(SimulatedBroker& broker, std::string topic);
 
-    /// Waits for the receipt. If it returns false, the broker may still have the message.
+    /// Sends the message and waits for the broker's receipt. Even if this returns false, the broker
+    /// may have stored the message.
     bool send(sim::Subject about, Message message);
 
 private:
@@ -39,21 +40,23 @@ struct ConsumerOptions {
     std::string subscription;
     /// How many messages the client fetches ahead. With 0, it fetches only during `receive`.
     std::size_t receiver_queue_size = 1000;
-    /// Counts from `receive`. 0 means none.
+    /// The client asks for a redelivery if a message is not acknowledged this long after `receive`.
+    /// 0 means no timeout.
     sim::Duration ack_timeout = {};
     sim::Duration negative_ack_delay = std::chrono::minutes{1};
     /// A message with this redelivery count is not redelivered again: the client publishes it to
     /// `TOPIC-SUBSCRIPTION-DLQ` and acknowledges it. 0 means no limit. Exclusive and failover
     /// subscriptions count nothing, so they never reach it.
     std::uint32_t max_redeliver_count = 0;
-    /// deadLetterTopic, in place of `TOPIC-SUBSCRIPTION-DLQ`.
+    /// deadLetterTopic. If empty, dead letters go to `TOPIC-SUBSCRIPTION-DLQ`.
     std::string dead_letter_topic = {};
 };
 
-/// A consumer for the actor that made it, until that actor's node crashes. Copies share it.
+/// A consumer, owned by the actor that created it. It works until that actor's node crashes. Copies
+/// of the object share one consumer.
 ///
-/// It subscribes in the background, and tries again every second after it has lost its connection
-/// or an exclusive subscription has refused it. Its timers run in the client, and die with it.
+/// It subscribes in the background. After it has lost its connection or an exclusive subscription
+/// has refused it, it retries every second. Its timers run in the client, so a crash loses them.
 class Consumer {
 public:
     /// Throws std::logic_error if there is no such subscription.
@@ -61,10 +64,11 @@ public:
 
     /// Blocks until there is a message. Only one process may call it.
     Received receive();
-    /// Waits for the receipt. Returns false if the consumer is not connected, or gets no reply.
+    /// Waits for the broker's receipt. Returns false if the consumer is disconnected or gets no
+    /// reply.
     bool acknowledge(const Received& message);
-    /// Also acknowledges all earlier messages, whatever became of them. Throws std::logic_error on
-    /// a shared or key-shared subscription.
+    /// Acknowledges this message and all earlier ones, even those that were not processed. Throws
+    /// std::logic_error on a shared or key-shared subscription.
     bool acknowledge_cumulative(const Received& message);
     /// Asks for a redelivery after `negative_ack_delay`. Later messages keep coming meanwhile.
     void negative_acknowledge(const Received& message);

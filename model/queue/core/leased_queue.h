@@ -9,17 +9,18 @@
 
 #include "sim/time.h"
 
-/// What brokers with one acknowledgement for each message have in common. It has no clock, and no
-/// opinion on what a broker counts as an attempt, or on when it looks at the limit.
+/// A queue that leases messages to consumers, shared by the brokers that acknowledge each message
+/// separately. It has no clock. Each broker decides for itself what counts as a delivery attempt,
+/// and when to check its delivery limit.
 namespace redeliver::model::queue {
 
-/// Grows with each message that is added, so it is also the order in the queue.
+/// Numbers a queue's messages in the order in which they were added, which is the queue's order.
 using MessageNumber = std::uint64_t;
 
 struct Lease {
     /// The broker's own number for the channel or the receipt that holds the message.
     std::uint64_t holder = 0;
-    /// Nothing if only its holder ends it.
+    /// When the lease expires. Without a value, it lasts until its holder ends it.
     std::optional<sim::WallTime> ends = {};
 };
 
@@ -30,15 +31,16 @@ public:
         MessageNumber number = 0;
         Payload payload;
         sim::WallTime added_at{};
-        /// It is delayed until then.
+        /// The message is delayed until this time.
         sim::WallTime due{};
-        /// How often it has been leased.
+        /// How often the message has been leased.
         std::uint32_t deliveries = 0;
         std::optional<Lease> lease = {};
     };
 
     const std::map<MessageNumber, Entry>& entries() const { return entries_; }
-    /// Those that can be leased, as of the last `advance`. A message that returns keeps its place.
+    /// The messages that can be leased, as of the last `advance`. A released message keeps its
+    /// original position.
     const std::set<MessageNumber>& ready() const { return ready_; }
     std::size_t leased() const { return leased_; }
 
@@ -58,7 +60,7 @@ public:
         return entry;
     }
 
-    /// Counts a delivery. It replaces any lease that the message has.
+    /// Leases the message and counts a delivery. The new lease replaces any existing one.
     Entry& lease(MessageNumber number, Lease lease) {
         Entry& entry = detach(number);
         ++entry.deliveries;
@@ -66,7 +68,7 @@ public:
         return entry;
     }
 
-    /// Moves the end of the lease, which the message must have.
+    /// Changes when the message's lease expires. The message must be leased.
     void extend(MessageNumber number, sim::WallTime ends) {
         const std::uint64_t holder = entries_.at(number).lease.value().holder;
         attach(detach(number), {holder, ends});
@@ -82,13 +84,13 @@ public:
             ready_.insert(number);
     }
 
-    /// For an acknowledgement, or to move the message to a dead-letter queue.
+    /// Removes the message, after an acknowledgement or to move it to a dead-letter queue.
     Entry remove(MessageNumber number) {
         detach(number);
         return std::move(entries_.extract(number).mapped());
     }
 
-    /// Makes ready what is due, and returns the messages whose lease has ended.
+    /// Makes messages ready whose delay or lease has ended. Returns those whose lease has ended.
     std::vector<MessageNumber> advance(sim::WallTime now) {
         std::vector<MessageNumber> expired;
         while (!timers_.empty() && timers_.begin()->first <= now) {
@@ -107,7 +109,7 @@ public:
     }
 
 private:
-    /// Takes the message out of whichever state it is in.
+    /// Clears the message's state (ready, delayed or leased), so that the caller can set a new one.
     Entry& detach(MessageNumber number) {
         Entry& entry = entries_.at(number);
         ready_.erase(number);

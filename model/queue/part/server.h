@@ -19,14 +19,14 @@ struct Received {
     std::string body = {};
     /// Names the message in an acknowledgement: a delivery tag, or a part of a receipt handle.
     std::uint64_t tag = 0;
-    /// Counts from 1.
+    /// How often the message has been delivered, including this delivery.
     std::uint32_t deliveries = 0;
 };
 
 struct Reply {
     bool is_ok = true;
     std::vector<Received> messages = {};
-    /// The broker's own result of the request, if it has one.
+    /// A broker-specific result code, if the request has one.
     std::uint32_t code = 0;
 };
 
@@ -39,7 +39,8 @@ struct Caller {
 struct Request {
     /// Runs on the server. It must not refer to the client's stack, which a crash destroys.
     std::function<Reply(const Caller&)> execute = {};
-    /// While the reply is fine and has no messages, the server repeats the request for so long.
+    /// The timeout of a long poll. For this long, the server runs `execute` again instead of
+    /// sending a successful reply without messages.
     sim::Duration wait = {};
 };
 
@@ -51,17 +52,18 @@ struct Host {
     std::function<sim::NodeId(const Part&, sim::NodeSpec)> add_node;
 };
 
-/// The process that calls a client. Throws std::logic_error outside of all actors.
+/// Returns the simulated process that is running. Throws std::logic_error outside an actor.
 sim::Process& calling_process();
 
-/// A broker on one node, around a state machine: it has the socket, the timer and the long polls.
+/// The base class of a simulated broker on one node. It handles requests, the timer and long polls.
+/// A subclass supplies the broker's state machine.
 class Server : public Part, public sim::Service {
 public:
     std::uint64_t changes() const override { return changes_; }
 
 protected:
     explicit Server(sim::World& world) : world_(world) {}
-    /// Call it from the constructor of the final class.
+    /// Adds the broker's node to the system. Call it from the constructor of the final class.
     void add_node(const Host& host, std::string name);
 
     sim::World& world() const { return world_; }
@@ -70,7 +72,7 @@ protected:
     std::optional<sim::Instant> instant_of(std::optional<sim::WallTime> time) const;
 
     sim::ConnectionId connect() const;
-    /// `to.timeout` is set here.
+    /// Sends a request from the calling process to this broker. It overwrites `to.timeout`.
     Ticket send(sim::RequestTo to, Request request);
 
     struct Words {
@@ -84,10 +86,10 @@ protected:
         world_.record(actor, message, Step<happening>{fields_of(words)});
     }
 
-    /// Brings the state machine to the time of the node, and records what has happened in it.
+    /// Advances the state machine to the node's current time, and records the resulting events.
     virtual void advance() = 0;
     virtual std::optional<sim::WallTime> next_deadline() const = 0;
-    /// Answers the long polls that can end, and sets the timer.
+    /// Answers the long polls that have a result or have timed out, and sets the next timer.
     void settle();
 
     void on_request(sim::ExchangeId exchange) override;
@@ -105,7 +107,7 @@ private:
     };
 
     StepFields fields_of(const Words& words);
-    /// False if the request goes on waiting.
+    /// Executes the request and sends its reply. Returns false if a long poll must keep waiting.
     bool serve(const Poll& poll);
 
     sim::World& world_;

@@ -1,4 +1,4 @@
-// How the steps of RabbitMQ, SQS and Pulsar read.
+// How timelines and explanations show the steps of RabbitMQ, SQS and Pulsar.
 
 #include "model/queue/part/steps.h"
 
@@ -20,7 +20,7 @@ struct Wording {
     Mark mark = Mark::none;
 };
 
-/// In the order of Happening.
+/// The texts for each value of `Happening`, in the order of that enum.
 constexpr auto wordings = std::to_array<Wording>({
     {"MessageAccepted", "{why}", "{who} counts {message} as sent: {why}", 72, Meaning::accepted},
     {"MessageQueued", "-> {queue}", "{server} adds {message} to the queue {queue}", 50,

@@ -6,7 +6,8 @@
 #include "model/actor_steps.h"
 #include "model/step_info.h"
 
-/// The steps of every broker that has one acknowledgement for each message.
+/// The kinds of step that brokers with per-message acknowledgements record, such as RabbitMQ and
+/// SQS.
 namespace redeliver::model::queue {
 
 enum class Happening : std::uint8_t {
@@ -20,13 +21,13 @@ enum class Happening : std::uint8_t {
     dead_lettered,
     dropped,
     late_acknowledgement,
-    /// A dead letter has left the queue that it came from.
+    /// A dead-lettered message has left its original queue.
     moved,
-    disconnected,  ///< Its subject is the client.
-    // Only Pulsar has the rest.
-    subscribed,       ///< Its subject is the client.
-    consumer_closed,  ///< Its subject is the client.
-    dispatched,       ///< A delivery whose `deliveries` is the redelivery count.
+    disconnected,  ///< The step's subject is the client, not a message.
+    // Only Pulsar records the remaining kinds.
+    subscribed,       ///< The step's subject is the client, not a message.
+    consumer_closed,  ///< The step's subject is the client, not a message.
+    dispatched,       ///< Like `delivered`, but `deliveries` holds the redelivery count.
     nacked,
     count_forgotten
 };
@@ -34,10 +35,10 @@ enum class Happening : std::uint8_t {
 inline constexpr sim::StepKind first_queue_kind = first_part_kind + 64;
 
 struct StepFields {
-    sim::Name verb;  ///< The broker's word: `basic.ack`, `DeleteMessage`.
+    sim::Name verb;  ///< The broker's name for the operation: `basic.ack`, `DeleteMessage`.
     sim::Name queue;
     sim::Name why;
-    std::uint32_t server;  ///< A node.
+    std::uint32_t server;  ///< The broker's sim::NodeId.
     std::uint32_t deliveries;
 };
 
