@@ -58,7 +58,8 @@ void noted_line(const StepContext& context, Line& line) {
     line.detail = context.text(what.how);
 }
 
-/// `relay records Shipped for o-1 (order=o-1)`, for an event that is named after its C++ type.
+/// Describes an event that is named after its C++ type: `relay records Shipped for o-1
+/// (order=o-1)`.
 std::string event_sentence(const StepContext& context) {
     const Line line = context.line();
     if (line.what.empty() || line.what.front() < 'A' || line.what.front() > 'Z' || line.who.empty())

@@ -21,18 +21,19 @@ using sim::Subject;
 struct StepInfo;
 
 inline constexpr StepKind first_kind = sim::first_free_kind;
-/// New parts number their steps from here to 255. Two parts of one system must not overlap.
+/// New parts (brokers and stores) number their kinds of step from here to 255. Two parts of the
+/// same system must use different numbers.
 inline constexpr StepKind first_part_kind = 72;
 
-/// The operation `work`, in every world.
+/// The number of the operation `work`, which is the same in every simulation.
 inline constexpr sim::OperationKind work_operation = 30;
 
-/// What working on a message does.
+/// What happens when a worker processes a message.
 enum class Content : std::uint8_t {
-    healthy,  ///< the work succeeds
-    poison,   ///< it always fails
-    killer,   ///< it crashes the worker
-    flaky     ///< it fails so many times, then succeeds
+    healthy,  ///< The work succeeds.
+    poison,   ///< The work always fails.
+    killer,   ///< The work crashes the worker.
+    flaky     ///< The work fails a set number of times, and then succeeds.
 };
 
 /// A worker began to work on a message.
@@ -40,7 +41,7 @@ struct WorkStarted {
     using Timeless = void;
     static constexpr StepKind kind = first_kind + 20;
     Name consumer;
-    std::uint32_t execution;  ///< How often the work on this message has been started, from 1.
+    std::uint32_t execution;  ///< Which attempt at this message this is, counted from 1.
 };
 
 enum class WorkResult : std::uint8_t { succeeded, failed };
@@ -54,15 +55,16 @@ struct WorkFinished {
     std::array<std::uint8_t, 3> spare = {};
 };
 
-/// An event of a redeliver::System, as text.
+/// An event that a user's redeliver::System has recorded, stored as text.
 struct Noted {
     using Timeless = void;
-    static constexpr StepKind kind = 64;  // The kinds of scenarios::OwnStep end below it.
+    static constexpr StepKind kind = 64;  // The kinds of scenarios::OwnStep are all below 64.
     Name what;
     Name how;
 };
 
-/// A small event of a redeliver::System, as its bytes. It is formatted only when it is read.
+/// A small event that a user's redeliver::System has recorded, stored as raw bytes. The bytes are
+/// formatted only when a report reads the event.
 struct Stored {
     using Timeless = void;
     static constexpr StepKind kind = 65;
@@ -70,7 +72,7 @@ struct Stored {
     std::array<std::byte, sim::payload_size - sizeof(Name)> bytes;
 };
 
-/// An actor of a redeliver::System acted on a setting.
+/// Records that a setting decided what an actor of a redeliver::System did.
 struct Chose {
     using Timeless = void;
     static constexpr StepKind kind = 66;
@@ -84,17 +86,19 @@ struct MessageArrived {
     using Timeless = void;
     static constexpr StepKind kind = 67;
     std::uint32_t key;
-    std::uint32_t content;  ///< A Content.
+    std::uint32_t content;  ///< A value of the enum `Content`.
 };
 
 struct EventType {
-    std::string_view name;  ///< Without its scope: `Charged`.
+    std::string_view name;  ///< The C++ type name without its namespace: `Charged`.
     std::string (*fields)(const Stored& event) = nullptr;
-    /// How explanations say it, with `{who}` and `{message}`. It may be empty.
+    /// The sentence that explanations print for the event, with the placeholders `{who}` and
+    /// `{message}`. If it is empty, a generic sentence is used.
     std::string_view sentence = {};
 };
 
-/// Makes Stored events of this type readable. `full_name` must live as long as the program.
+/// Registers an event type, so that reports can format its `Stored` events. `full_name` must live
+/// as long as the program.
 void add_event_type(std::string_view full_name, const EventType& type);
 
 std::span<const StepInfo> actor_steps();

@@ -32,7 +32,7 @@ sim::What pauses(const Measures& m, const Others&) { return sim::Pause{m.lasts};
 sim::What drops(const Measures&, const Others&) { return sim::Drop{}; }
 sim::What delays(const Measures& m, const Others&) { return sim::Latency{m.by, m.lasts}; }
 
-/// Short of a threshold by so much, but never less than half of it.
+/// Returns `threshold - by`, but at least half of the threshold.
 sim::Duration less_than(sim::Duration threshold, sim::Duration by) {
     return std::max(threshold - by, threshold / 2);
 }
@@ -64,7 +64,8 @@ void times_requests_out(Measures& m, const FaultLimits& limits) {
 
 bool at_request(const InjectionPoint& at) { return at.what == InjectionPoint::What::request; }
 
-/// Only these have disks and replicas, and go by their clocks.
+/// Limits a fault to brokers and databases. Only they have disks and replicas, and depend on their
+/// clocks.
 bool at_broker_or_database(const InjectionPoint& at) {
     return at.is_at_server() && (at.server == Role::broker || at.server == Role::database);
 }

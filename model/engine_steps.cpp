@@ -1,4 +1,4 @@
-// What the engine itself reports: faults, and requests on their way.
+// How reports show the steps that the engine itself records: faults, requests and replies.
 
 #include <fmt/format.h>
 
@@ -15,7 +15,7 @@ namespace {
 
 using namespace sim;
 
-/// Whether the request that a crash has cut off had got as far as this kind of step before.
+/// Whether the request that a crash interrupted had already reached `Stage`, such as `Replied`.
 template <class Stage>
 bool had_reached(const StepContext& context, const Step& cut_step) {
     const Cut& cut = *cut_step.as<Cut>();
@@ -40,7 +40,7 @@ std::string cut_text(const StepContext& context, const Step& cut_step) {
                : fmt::format("just after its {} was sent", request);
 }
 
-/// The message whose work has crashed the process, if that is what happened.
+/// Returns the message whose processing crashed the process, or none if the cause was different.
 Subject killer_of(const StepContext& context) {
     const Step* const cause = context.recording.find(context.step.cause);
     const bool is_work = cause != nullptr && (cause->as<WorkStarted>() != nullptr ||
@@ -48,8 +48,9 @@ Subject killer_of(const StepContext& context) {
     return is_work ? cause->subject : Subject::none;
 }
 
-/// The operation that a crash has cut off. Of several, it is the one at which the crash came. Null
-/// if none was about that message. Cuts follow their crash.
+/// Returns the `Cut` step of the operation that this crash interrupted. If the crash fired at a
+/// step of a message, the operation must be about that message, and otherwise about any message.
+/// Returns null if there is none. The `Cut` steps directly follow their crash in the recording.
 const Step* cut_by_crash(const StepContext& context) {
     const Step* const cause = context.recording.find(context.step.cause);
     const bool is_at_message = cause != nullptr && is_run(cause->subject);

@@ -11,11 +11,12 @@
 #include "sim/choices.h"
 #include "sim/fault.h"
 
-/// The rows of the fault table. The engine, each part and each system bring their own.
+/// Types that describe the kinds of fault in simulated trials. The engine, each part (a broker or a
+/// store) and each system add their own rows to the table of faults.
 namespace redeliver::model {
 
-/// Identifies a kind of fault in the program. Random plans depend on the number, so it never
-/// changes. The engine's kinds are named here. New parts take numbers from `first_of_parts` to 255.
+/// Identifies a kind of fault. Random fault plans depend on the number, so never change it. Only
+/// the engine's kinds are listed here. New parts take numbers from `first_of_parts` to 255.
 enum class FaultKind : std::uint16_t {
     crash_worker,
     crash_gateway,
@@ -42,8 +43,9 @@ enum class FaultKind : std::uint16_t {
     first_of_parts = 32
 };
 
-/// Identifies a fault with fixed lengths, which `explore` tries at every step in the order of these
-/// numbers. The engine's are named here. New parts take numbers from `first_of_parts` to 255.
+/// Identifies a variant: a fault with fixed parameters, such as a pause of a set length. `explore`
+/// tries the variants at every step, in the order of these numbers. Only the engine's variants are
+/// listed here. New parts take numbers from `first_of_parts` to 255.
 enum class FaultVariant : std::uint16_t {
     crash,
     lose_machine,
@@ -75,10 +77,11 @@ enum class FaultVariant : std::uint16_t {
     first_of_parts = 40
 };
 
-/// Users' parts may have any number up to 255, so further built-in kinds and variants start at 256.
+/// All numbers of fault kinds and variants are below this limit. Users' parts may take any number
+/// up to 255, so further built-in kinds and variants start at 256.
 inline constexpr std::size_t fault_numbers = 320;
 
-/// Where in a trial a fault is placed: at a point of an operation, or (nothing) at an instant.
+/// When a fault fires: at a point of an operation, or at a given time if the optional is empty.
 using Phase = std::optional<sim::Point>;
 
 inline constexpr std::array<Phase, 8> everywhere = {
@@ -90,32 +93,33 @@ inline constexpr std::array<Phase, 1> at_instants = {std::nullopt};
 inline constexpr std::array<Phase, 3> at_servers = {sim::Point::before_apply,
                                                     sim::Point::after_apply, std::nullopt};
 
-/// How long a system waits for what, so that pauses can be tried just under and just over it.
+/// The timeouts of a system. Pauses are tried just under and just over each of them.
 struct Thresholds {
     sim::Duration worker_request{};  ///< The request timeout of the nodes that process messages.
     sim::Duration shortest_request{};
     sim::Duration longest_request{};
     sim::Duration idle{};
     std::optional<sim::Duration> lease = {};
-    std::uint32_t deliveries = 0;  ///< After so many, a message is poison; 0 if never.
+    std::uint32_t deliveries = 0;  ///< Deliveries after which a message is poison. 0: no limit.
 };
 
-/// What the lengths of faults are taken from.
+/// The timeouts and limits from which the durations of faults are computed.
 struct FaultLimits {
     Thresholds thresholds;
     sim::Duration longest{};      ///< The story's `faults.longest`.
     sim::Duration replica_lag{};  ///< The story's `faults.replica_lag`.
 };
 
-/// How long and how much. A kind ignores what it has no use for.
+/// The parameters of one fault. Each kind of fault ignores the fields that it does not need.
 struct Measures {
-    sim::Duration lasts{};     ///< Also the time until a restart.
-    sim::Duration by{};        ///< Of clocks and latencies.
-    sim::Duration lag{};       ///< Of a replica.
-    std::uint32_t amount = 0;  ///< A percentage or a count.
+    sim::Duration lasts{};     ///< The fault's duration, or the time until a restart.
+    sim::Duration by{};        ///< The size of a clock jump, a drift or an added latency.
+    sim::Duration lag{};       ///< How far the replica is behind at a failover.
+    std::uint32_t amount = 0;  ///< A percentage or a count, depending on the kind of fault.
 };
 
-/// The random draws for one message or fault of a plan, independent of those for all others.
+/// The source of random values for one message or one fault of a plan. Its values are independent
+/// of those for all other messages and faults.
 class Draws {
 public:
     Draws(const sim::Choices& choices, std::uint64_t thing) : choices_(choices), thing_(thing) {}
@@ -137,18 +141,19 @@ private:
     std::uint64_t thing_;
 };
 
-/// The names that admin commands work on. `*` stands for all that the server has.
+/// The stream, group, table and consumer that admin commands act on. `*` means all that the server
+/// has.
 struct AdminTargets {
     std::string_view stream = "*";
     std::string_view group = "*";
     std::string_view table = "*";
-    std::string_view consumer = "*";  ///< Empty for the worker that the fault is about.
+    std::string_view consumer = "*";  ///< Empty means the worker in `Others::worker`.
 };
 
-/// What a fault involves besides its target.
+/// The nodes and names that a fault involves besides its target.
 struct Others {
-    std::string far_end = {};  ///< Of a partition.
-    std::string worker = {};   ///< The one that performs the step, or else any.
+    std::string far_end = {};  ///< The node on the other side of a partition.
+    std::string worker = {};   ///< The worker that performs the step, or else any worker.
     AdminTargets admin = {};
 };
 
@@ -164,28 +169,29 @@ enum class Whom : std::uint8_t {
     service
 };
 
-/// How a random plan places a fault.
+/// How a random fault plan chooses the moment at which a fault fires.
 enum class Placement : std::uint8_t {
-    spread,         ///< It draws a phase first and then an operation, so that no phase is rare.
-    at_step,        ///< At any point of an operation of its target.
-    while_serving,  ///< At a request to its target.
-    on_the_wire,    ///< At any request.
+    spread,         ///< Picks a random phase first and then an operation, so that no phase is rare.
+    at_step,        ///< At any point of an operation that the fault's target performs.
+    while_serving,  ///< While the fault's target serves a request.
+    on_the_wire,    ///< At any request on the network.
     at_instant,
-    between_nodes,  ///< At an instant, between a worker and a server, in either direction.
-    rolling,        ///< At each worker, one after the other.
-    never           ///< Only a search or a pinned fault injects it.
+    between_nodes,  ///< At a random time, between a worker and a server, in either direction.
+    rolling,        ///< At each worker in turn, as in a rolling restart.
+    never           ///< Not in random plans. Only a search or a pinned fault injects it.
 };
 
-/// The table of `explore` in which a variant is shown.
+/// What a variant affects. `explore` shows the variants of each victim in a separate table.
 enum class Victim : std::uint8_t { performer, connections, server, operated, handler_step };
 
 /// An operation at which a fault could be injected.
 struct InjectionPoint {
     enum class What : std::uint8_t {
-        request,  ///< it was put on the wire
-        refusal,  ///< no connection could be made: nothing was sent
-        work,     ///< a process did it by itself
-        /// A step of a handler as a whole. Only the variants for Victim::handler_step see these.
+        request,  ///< A request that was sent.
+        refusal,  ///< A request that was not sent, because no connection could be made.
+        work,     ///< Local work of a process, without a request.
+        /// The last two stand for a whole step of a pipeline's handler. Only variants with
+        /// `Victim::handler_step` are tried at them.
         handler_request,
         handler_work
     };
@@ -203,23 +209,26 @@ struct InjectionPoint {
 
 struct VariantInfo {
     enum class Target : std::uint8_t {
-        by_victim,  ///< The selector of its kind if there is one; else the server or the performer.
-        performer,  ///< The performer, by its name.
-        server      ///< The server, with the performer as the far end.
+        /// Targets the node that `FaultInfo::selector` chooses, if the kind has a selector.
+        /// Otherwise, `victim` decides between the server and the node that performs the operation.
+        by_victim,
+        performer,  ///< Targets the node that performs the operation, by its name.
+        server      ///< Targets the server. The performing node becomes `Others::far_end`.
     };
 
     FaultVariant variant{};
     Victim victim = Victim::server;
-    std::string_view name;     ///< As `--only` takes it: `crash_server`.
-    std::string_view heading;  ///< A word or two for a column: `crash`.
-    std::string_view says;     ///< What happens to the victim.
-    /// Changes the measures, in which `lasts` starts as the story's longest time.
+    std::string_view name;     ///< The name for `--only`: `crash_server`.
+    std::string_view heading;  ///< A short column heading: `crash`.
+    std::string_view says;     ///< Describes what happens to the victim.
+    /// Sets the variant's fixed parameters. On entry, `lasts` is the story's `faults.longest`.
     void (*measure)(Measures&, const FaultLimits&) = nullptr;
-    /// Without one, a fault on a server applies just before and after it serves a request, and any
-    /// other fault applies everywhere.
+    /// Whether the variant can be injected at this point. If null, a fault on a server applies just
+    /// before and after the server executes a request, and any other fault applies everywhere.
     bool (*applies)(const InjectionPoint&) = nullptr;
     Target target = Target::by_victim;
-    /// An admin command. It is tried only when named, unless the system claims to survive those.
+    /// True if the variant is an admin command. `explore` tries those only if the user names them,
+    /// or if the system claims to survive admin commands.
     bool is_admin_command = false;
     bool needs_lease = false;
 };
@@ -227,23 +236,24 @@ struct VariantInfo {
 struct FaultInfo {
     FaultKind kind{};
     Whom whom = Whom::broker;
-    std::string_view name;  ///< As stories have it under `faults.random`.
+    std::string_view name;  ///< The name that stories use under `faults.random`.
     std::string_view sentence;
-    /// What is random about it, with units and bounds.
+    /// Describes the fault's random parameters for the user, with units and bounds.
     std::string_view parameters = "none";
-    /// The key that case files use for its effect: `crash`.
+    /// The key under which case files store the fault's effect: `crash`.
     std::string_view written_as;
-    std::string_view story = {};  ///< One that shows it.
+    std::string_view story = {};  ///< The name of a story that demonstrates the fault.
     std::span<const Phase> phases = at_servers;
     sim::What (*effect)(const Measures&, const Others&) = nullptr;
-    /// Changes the measures, in which `lasts` starts as a random time up to the story's longest.
+    /// Sets the fault's random parameters. On entry, `lasts` is a random time up to the story's
+    /// `faults.longest`.
     void (*draw)(Measures&, const Draws&, const FaultLimits&) = nullptr;
     std::span<const VariantInfo> variants = {};
     Placement placement = Placement::spread;
-    /// Its target is chosen when it fires, by this selector of its part. `leader` also stands for
-    /// those that start with `leader:`.
+    /// If set, the target node is chosen when the fault fires, by this entry of `Part::selectors`.
+    /// `leader` also matches the selectors that start with `leader:`.
     std::string_view selector = {};
-    /// It applies only to parts that have a standby.
+    /// The fault applies only to parts that have a standby to fail over to.
     bool needs_standby = false;
 };
 

@@ -9,27 +9,28 @@
 namespace redeliver::model {
 
 struct OutgoingMessage {
-    /// The queue, topic or exchange.
+    /// The queue, topic or exchange that the message was sent to.
     std::string place = {};
-    /// Unique in that place.
+    /// Identifies the message. It is unique within `place`.
     std::string id = {};
-    /// Its routing key, record key or message group.
+    /// The message's routing key, record key or message group.
     std::string key = {};
     std::string body = {};
-    /// The id that its producer gave it, outside the body. Empty if there is none.
+    /// The id that the producer has set outside the body. Empty if there is none.
     std::string message_id = {};
-    /// The broker will pass it on by itself, as from a queue that delays retries.
+    /// The broker will forward the message by itself, as it does from a queue that delays retries.
     bool is_in_transit = false;
-    /// Set if no queue took it. The reply to its publisher then has no `changed_data`.
+    /// When the broker dropped the message because no queue took it. In that case, the reply to the
+    /// publisher does not set `Response::changed_data`.
     std::optional<sim::WallTime> dropped_at = {};
 };
 
-/// The side of a broker where messages leave the system under test.
+/// The interface of a broker for reading the messages that the system under test has sent out.
 class Outlet {
 public:
     virtual ~Outlet() = default;
 
-    /// The committed messages in places that no client reads.
+    /// Returns the committed messages in the queues and topics that no client reads.
     virtual std::vector<OutgoingMessage> outgoing() = 0;
 };
 

@@ -11,28 +11,30 @@
 #include "model/step_info.h"
 #include "model/table.h"
 
-/// A broker or a store in simulated trials. Search and reports know it only through this file.
+/// The interface of a part: a broker or a store in simulated trials. The fault search and the
+/// reports use parts only through this file.
 namespace redeliver::model {
 
-/// The admin commands that a node takes in a sim::Order.
+/// Describes the admin commands (`sim::Order`) that a node accepts.
 struct OrderInfo {
     bool (*understands)(std::string_view words) = nullptr;
     /// Whether the command stays in effect for a time.
     bool (*lasts)(std::string_view words) = nullptr;
-    /// What it understands, for an error message.
+    /// Lists the accepted commands, for an error message.
     std::string_view allowed;
 };
 
-/// What all parts of one kind have in common. It must live as long as the program.
+/// Describes one kind of part, such as Kafka. The object must live as long as the program.
 struct PartInfo {
     std::string_view name;
     std::span<const StepInfo> steps = {};
     std::span<const FaultInfo> faults = {};
     std::span<const ReplyInfo> replies = {};
-    /// Operations such as heartbeats and replica fetches. Only a fault that names one hits it.
+    /// Background operations, such as heartbeats and replica fetches. A fault fires at one of them
+    /// only if the fault names that operation.
     std::span<const std::string_view> background = {};
     const OrderInfo* orders = nullptr;
-    /// Whether its nodes implement sim::Service::on_failover.
+    /// Whether the part's nodes implement `sim::Service::on_failover`.
     bool has_standby = false;
 };
 
@@ -40,7 +42,7 @@ struct PartInfo {
 struct Backlog {
     std::uint64_t unread = 0;
     std::uint64_t unacknowledged = 0;
-    /// When it will do something about a message by itself, such as deliver a delayed one.
+    /// When the broker will next act on a message by itself, for example to deliver a delayed one.
     std::optional<sim::Instant> next_deadline = {};
 
     bool is_empty() const { return unread + unacknowledged == 0 && !next_deadline; }
@@ -52,16 +54,17 @@ public:
     virtual ~Part() = default;
 
     virtual const PartInfo& info() const = 0;
-    /// Appends its state.
+    /// Appends the part's current state to `all`, as tables for reports.
     virtual void tables(std::vector<Table>& all) const = 0;
-    /// A count that grows whenever its tables may have changed.
+    /// A counter that grows whenever the part's tables may have changed.
     virtual std::uint64_t changes() const = 0;
-    /// Nothing for a store, which cannot tell whether its data is work for somebody.
+    /// Returns nullopt for a store, which cannot know whether its data is unfinished work.
     virtual std::optional<Backlog> backlog() const = 0;
 
-    /// The names by which faults can choose a node when they fire: `leader:orders-0`.
+    /// Names such as `leader:orders-0`, which a fault can have as its target. `select` resolves the
+    /// name to a node when the fault fires.
     virtual std::vector<std::string> selectors() const { return {}; }
-    /// None if no node fits at this moment.
+    /// Returns the node that the selector means at this moment, or `NodeId::none` if there is none.
     virtual sim::NodeId select(std::string_view /*selector*/) const { return sim::NodeId::none; }
 };
 

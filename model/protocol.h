@@ -18,8 +18,8 @@ namespace redeliver::model {
 
 enum class ConnectionId : std::uint64_t {};
 
-/// The most that a client may send ahead of the server, and the most that one request or one reply
-/// may hold.
+/// The limit on a client's input that the server has not processed yet. It also limits the size of
+/// one request and of one reply.
 inline constexpr std::size_t max_input_bytes = std::size_t{64} << 20U;
 
 /// A client did something that ends the test. The text continues a sentence that starts with the
@@ -32,12 +32,12 @@ public:
 /// The names and values of a message's fields.
 using MessageFields = std::vector<std::pair<std::string, std::string>>;
 
-/// The next request of a connection, as the server would treat it now.
+/// Describes the next request of a connection, as the server would treat it in its current state.
 struct Request {
     enum class Role : std::uint8_t {
-        setup,       ///< Sets up the connection or is only queued. Never a step.
-        waiting,     ///< A blocking read with nothing to return. Executing it times it out.
-        empty_poll,  ///< Looks for messages, and will find none.
+        setup,  ///< Sets up the connection, or is only queued for later. It never counts as a step.
+        waiting,     ///< A blocking read with nothing to return. Executing it makes it time out.
+        empty_poll,  ///< A poll for messages that will find none.
         ordinary
     };
     enum class Meaning : std::uint8_t { none, reads, claims, settles, lists_pending };
@@ -46,75 +46,78 @@ struct Request {
     Meaning meaning = Meaning::none;
     /// The name of the step in tables, cases and --accept files: `XACK`, `POST /charges`.
     std::string name = {};
-    /// Other names that plans and stored files may have for this step: those of released versions,
-    /// and those of the steps that a batch covers.
+    /// Other names that fault plans and stored files may use for this step: its names in earlier
+    /// releases, and, for a batch, the names of the steps in the batch.
     std::vector<std::string> former_names = {};
-    /// What it works on, if the name does not say: the key of a Redis command.
+    /// What the request acts on, if `name` does not include that: the key of a Redis command.
     std::string target = {};
-    /// The parts that make it this kind of request. The loop ignores numbers and ids in them.
+    /// The parts that identify the kind of request, such as a command name or an SQL text. The
+    /// trial loop ignores numbers and ids in them.
     std::vector<std::string> shape = {};
-    /// All parts that may contain the key of a message.
+    /// All parts of the request that may contain the key of a message.
     std::vector<std::string> texts = {};
-    /// The `Item::id` of each message that it will deliver or settle, if the server knows them.
+    /// The `Item::id` of each message that the request will deliver or settle, if the server knows.
     std::vector<std::string> item_ids = {};
-    /// How long a waiting request blocks. None means for ever.
+    /// How long a waiting request blocks. Without a value, it blocks forever.
     std::optional<std::chrono::milliseconds> timeout = {};
     /// How long a message must have been idle before this request claims it.
     std::optional<std::chrono::milliseconds> idle_threshold = {};
-    /// It asks for messages in the place where `Inbox::publish` puts them, and will not fail.
+    /// The request reads from the place where `Inbox::publish` puts messages, and will not fail.
     bool reads_published = false;
-    /// It makes the worker a consumer, or a member of a consumer group.
+    /// The request makes the worker a consumer, or a member of a consumer group.
     bool joins_group = false;
-    /// It appends records to a topic.
+    /// The request publishes messages, for example by appending records to a topic.
     bool produces = false;
-    /// It belongs to the same transaction as the connection's previous request.
+    /// The request belongs to the same transaction as the connection's previous request.
     bool continues_transaction = false;
-    /// It may touch data that it does not name.
+    /// The request runs a script, so it may touch data that it does not name.
     bool is_script = false;
-    /// The client does not wait for a reply, so holding the request does not hold the client.
+    /// The client does not wait for a reply, so delaying the request does not block the client.
     bool is_unanswered = false;
-    /// It publishes, and the client has asked for no confirmation.
+    /// The request publishes a message, and the client has not asked for a confirmation.
     bool is_unconfirmed = false;
-    /// It delivers from a queue that is deleted when its consumer is gone.
+    /// The request delivers from a queue that is deleted when its consumer is gone.
     bool is_from_temporary_queue = false;
-    /// It changes when another request takes the place of one that was not executed. A broker's
-    /// push is a request that gives way to what the client sends.
+    /// Changes when another request replaces one that was not executed yet. For example, a broker's
+    /// pending push counts as a request, and a command from the client replaces it.
     std::uint64_t identity = 0;
-    /// The names of those of the server's faults that can be injected at this request.
+    /// The names of the server's own faults that can be injected at this request.
     std::set<std::string_view> faults = {};
-    /// The request with its arguments, for people. Reports show `texts` if this is empty.
+    /// The request and its arguments as a readable line. Reports show `texts` if this is empty.
     std::string line = {};
 };
 
 struct Response {
     std::string bytes = {};
-    /// The parts that may contain the key of a message.
+    /// The parts of the reply that may contain the key of a message.
     std::vector<std::string> texts = {};
-    /// Equal for two replies that say the same, even if their framing or date differs.
+    /// Used to compare replies: it is equal for two replies with the same meaning, even if their
+    /// framing or date differs.
     std::string content = {};
     bool changed_data = false;
     /// The server closes the connection after these bytes.
     bool closes = false;
-    /// The reply, for people. Reports show `texts` if this is empty.
+    /// The reply as a readable line. Reports show `texts` if this is empty.
     std::string line = {};
 };
 
-/// One entry of a place.
+/// One entry of a `Place`, such as a message in a queue or a field of a hash.
 struct Item {
-    /// Known only where the server itself tracks deliveries to the workers.
+    /// The delivery state. It is `untracked` unless the server itself tracks deliveries to workers.
     enum class State : std::uint8_t { untracked, unread, delivered, settled };
 
     std::string text = {};
-    /// In a `map`, where `text` is the field. In `calls`, the part that is compared.
+    /// In a place of kind `map`, the value of the field that `text` names. In a place of kind
+    /// `calls`, the part of the call that is compared.
     std::string value = {};
-    /// Unique in the server. Empty if the server gives it no id.
+    /// An id that is unique in the server. Empty if the server gives the item no id.
     std::string id = {};
     /// The id as clients write it. Items of different places may share it.
     std::string short_id = {};
     State state = State::untracked;
     std::string consumer = {};
     std::uint32_t deliveries = 0;
-    /// Orders calls across places.
+    /// For a call, its position among the calls of all places, so that they can be sorted.
     std::uint64_t sequence = 0;
 };
 
@@ -135,19 +138,20 @@ struct Place {
 
     Kind kind = Kind::stream;
     std::string name = {};
-    /// Tells apart places that have the same name.
+    /// The database number, which distinguishes places that have the same name.
     std::uint32_t database = 0;
     std::optional<std::chrono::milliseconds> expires_in = {};
     std::vector<Item> items = {};
-    /// A library keeps its own state here, so it shows no effect unless the user says so.
+    /// A client library keeps its own state in this place. Changes to it do not count as effects of
+    /// a message, unless the user says so.
     bool is_internal = false;
 };
 
-/// A table for each place, and one table for all places that hold a single value.
+/// Returns a table for each place. All places that hold a single value share one table.
 std::vector<Table> tables_of_places(const std::vector<Place>& places);
 
-/// Words as one line of limited length, for `Request::line` and `Response::line`. A word that is
-/// empty or has a blank is put in quotes.
+/// Joins words into one line of limited length, for `Request::line` and `Response::line`. A word
+/// that is empty or contains a space is put in quotes.
 std::string line_of_words(const std::vector<std::string>& words);
 
 }  // namespace redeliver::model

@@ -18,55 +18,60 @@ namespace redeliver::model {
 class StepTable;
 struct PartInfo;
 
-/// The steps of a trial and the texts of their numbers.
+/// The recorded steps of a trial, with the names of the nodes, operations and strings that the
+/// steps refer to by number.
 struct Recording {
     std::vector<sim::Step> steps;
-    std::vector<std::string> names;           ///< By sim::Name, from 1; [0] is empty.
-    std::vector<std::string> nodes;           ///< By sim::NodeId.
-    std::vector<Role> roles = {};             ///< Of the nodes.
-    std::vector<const PartInfo*> parts = {};  ///< Of the nodes; null for a node of no part.
-    std::vector<std::string> operations;      ///< By sim::OperationKind.
+    std::vector<std::string> names;           ///< Indexed by sim::Name. Entry 0 is empty.
+    std::vector<std::string> nodes;           ///< Node names, indexed by sim::NodeId.
+    std::vector<Role> roles = {};             ///< The role of each node.
+    std::vector<const PartInfo*> parts = {};  ///< The part of each node, or null if it has none.
+    std::vector<std::string> operations;      ///< Operation names, indexed by sim::OperationKind.
     std::vector<sim::Series> series;
-    /// How the steps of its system read. It lives as long as the program.
+    /// Describes the kinds of step of the trial's system. The table lives as long as the program.
     const StepTable* kinds = nullptr;
 
-    /// What a system says about a step in the user's words. It is no part of the fingerprint.
+    /// A note that a system attaches to a step, to explain it in the user's terms. Remarks do not
+    /// affect the trial's fingerprint.
     struct Remark {
-        /// Replaces the sentence of the step, and makes even a plain reply part of an explanation.
+        /// Replaces the step's default sentence. Explanations then include the step even if it is
+        /// an ordinary reply.
         std::string sentence = {};
-        std::string text = {};  ///< Follows the sentence of the step.
-        /// What a handler has learnt here: `finds no row`. Timelines then show even a plain reply.
+        std::string text = {};  ///< Appended to the step's sentence.
+        /// What a handler has learned at this step, such as `finds no row`. If it is set, timelines
+        /// show the step even if it is an ordinary reply.
         std::string finding = {};
-        /// The step of another message, or an earlier write, that has decided the result.
+        /// The step that decided this step's result: an earlier write, or another message's step.
         sim::StepNumber depends_on = sim::no_step;
 
         enum class Access : std::uint8_t {
             none,
             uncommitted_write,
             committed_write,
-            removal,  ///< The row is deleted or lost.
-            poll      ///< A query that names no message.
+            removal,  ///< The step deletes or loses a row.
+            poll      ///< The step is a query that is not about a particular message.
         } access = Access::none;
         std::string table = {};
         /// The messages whose rows a poll has returned.
         std::vector<sim::Subject> found = {};
     };
     std::map<sim::StepNumber, Remark> remarks = {};
-    /// What a promise has counted: all steps of some kinds, and single steps.
+    /// The steps that the check of a promise has counted: all steps of `kinds`, plus `steps`.
     struct Counted {
         sim::KindMask kinds = {};
         std::set<sim::StepNumber> steps = {};
     };
-    /// By the name of the promise.
+    /// The counted steps of each promise, keyed by the promise's name.
     std::map<std::string, Counted, std::less<>> counted = {};
     /// The steps at which a user learns that a message is accepted.
     std::set<sim::StepNumber> acceptances = {};
-    /// Columns such as `due`, and values such as `status=new`, that the user has not written.
+    /// Columns such as `due` and values such as `status=new` that reports hide, because they come
+    /// from the simulator and not from the user's story.
     std::vector<std::string> hidden_fields = {};
 
     /// One execution of a handler's step that can fail.
     struct Execution {
-        std::string operation;  ///< As a pinned fault names the step.
+        std::string operation;  ///< The name by which a pinned fault refers to the step.
         std::string request;    ///< The operation that the step performs.
         sim::Subject message = sim::Subject::none;
         std::uint32_t occurrence = 0;
@@ -76,37 +81,40 @@ struct Recording {
     };
     std::vector<Execution> executions = {};
 
-    /// They live as long as the program. Only a pipeline has them.
+    /// The listing of a pipeline's handlers, or empty for other systems. The lines live as long as
+    /// the program.
     std::span<const HandlerLine> handler_lines = {};
-    /// A node comes to a line with a message, or is finished with that message.
+    /// Records that a node has reached a handler line with a message, or has finished that message.
     struct Position {
         sim::StepNumber next_step = sim::no_step;
         sim::NodeId node = sim::NodeId::none;
         const HandlerLine* line = nullptr;
         bool is_finished = false;
     };
-    /// By message, in the order of the trial.
+    /// The positions of each message, in chronological order.
     std::map<sim::Subject, std::vector<Position>> positions = {};
 
-    /// A committed write or a call that was not taken back. Only a pipeline lists them.
+    /// A side effect of a message: a committed write, or a call that was not undone. Only pipelines
+    /// record effects.
     struct Effect {
         std::string place;  ///< The table or the service.
-        std::string noun;   ///< `call to card`
+        std::string noun;   ///< The effect's name in a sentence: `call to card`.
         bool is_call = false;
         sim::Instant at{};
     };
     std::map<sim::Subject, std::vector<Effect>> effects = {};
 
     std::string_view text(sim::Name name) const;
-    /// `worker-1`; `the world` for none.
+    /// Returns the node's name, such as `worker-1`, or `the world` for `NodeId::none`.
     std::string_view text(sim::NodeId node) const;
-    /// `run-6`, or a node's name; empty for none.
+    /// Returns the name of a message (`run-6`) or of a node. It is empty for `Subject::none`.
     std::string text(sim::Subject subject) const;
     Role role(sim::NodeId node) const;
     const PartInfo* part(sim::NodeId node) const;
     /// The first node with this role, or none.
     sim::NodeId first(Role wanted) const;
-    /// The message that a subject belongs to: the same for `run-6` and `run-6b`.
+    /// Returns the message that a subject belongs to. A message can have several ids: `run-6` and
+    /// `run-6b` give the same result.
     sim::Subject message_of(sim::Subject subject) const;
     /// The step with this number; null for `no_step` and for steps that were not kept.
     const sim::Step* find(sim::StepNumber number) const;

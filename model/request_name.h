@@ -5,8 +5,8 @@
 
 namespace redeliver::model {
 
-/// The name of an operation within a sentence. A name that would read as part of the sentence gets
-/// quotes: `"UPDATE failed" request`.
+/// Formats an operation's name for use in a sentence. A name that could be misread as part of the
+/// sentence is quoted: `"UPDATE failed" request`.
 std::string request_name(std::string_view operation);
 
 }  // namespace redeliver::model

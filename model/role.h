@@ -4,7 +4,7 @@
 
 namespace redeliver::model {
 
-/// What a node is there for.
+/// The job of a node in a simulated system.
 enum class Role : std::uint8_t {
     broker,
     database,
@@ -16,7 +16,7 @@ enum class Role : std::uint8_t {
     relay,
     actor,    ///< A process of a redeliver::System that sends requests.
     service,  ///< A server that is neither a broker nor a database.
-    nobody    ///< No node of the system.
+    nobody    ///< Not a node of the system.
 };
 
 constexpr bool is_server(Role role) {

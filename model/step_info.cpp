@@ -17,7 +17,7 @@ std::string StepContext::operation(sim::OperationKind kind) const {
 
 std::string StepContext::by_fault() const {
     const sim::Step* cause = recording.find(step.cause);
-    // A message that is lost was sent first.
+    // A dropped request or reply is caused by its sending, so look one step further for the fault.
     const bool was_sent = cause != nullptr && (cause->as<sim::Sent>() != nullptr ||
                                                cause->as<sim::Replied>() != nullptr);
     if (was_sent) cause = recording.find(cause->cause);

@@ -12,31 +12,32 @@
 #include "sim/kind_mask.h"
 #include "sim/operation.h"
 
-/// How steps read. The owner of a kind of step describes it, and reports know nothing else of it.
+/// Describes how reports show the steps of a trial. The component that defines a kind of step
+/// supplies a `StepInfo` for it, and that is all that reports know about the kind.
 namespace redeliver::model {
 
-/// What catches the eye at the edge of a line.
+/// The symbol at the edge of a timeline's line, which highlights an important step.
 enum class Mark : std::uint8_t {
     none,
     crash,
     restart,
     pause,
     resume,
-    lost,       ///< a message, or the knowledge of its answer
-    partition,  ///< of the network; also a reset and a slow node
+    lost,       ///< A message was lost, or a client did not get its reply.
+    partition,  ///< A network partition, a connection reset or a slow node.
     heal,
-    claim,      ///< a pending message changed its owner
-    stored,     ///< an effect that lasts
-    absorbed,   ///< an effect that was there already
-    forgot,     ///< a server lost what it had acknowledged
-    set_aside,  ///< a dead letter
-    broken      ///< a promise broke here
+    claim,      ///< A pending message changed its owner.
+    stored,     ///< A lasting effect was stored.
+    absorbed,   ///< A duplicate changed nothing, because its effect existed already.
+    forgot,     ///< A server lost data that it had acknowledged.
+    set_aside,  ///< A message was dead-lettered.
+    broken      ///< A promise was violated at this step.
 };
 
 /// When a timeline shows a kind of step by default.
 enum class Interest : std::uint8_t {
-    none,         ///< never: requests and replies that went well
-    of_messages,  ///< only if it is about a message, and not about a poll
+    none,         ///< Never shown, like successful requests and replies.
+    of_messages,  ///< Shown only if the step is about a message, and not about a poll.
     always
 };
 
@@ -44,24 +45,26 @@ enum class Interest : std::uint8_t {
 /// as a cumulative commit, is recorded once for each.
 enum class Meaning : std::uint8_t {
     none,
-    accepted,  ///< The system has promised to process it, and has not published it yet.
+    accepted,  ///< The system has promised to process the message, but not published it yet.
     published,
     delivered,
-    settled,  ///< It will not be delivered again: an acknowledgement or a commit.
+    settled,  ///< An acknowledgement or a commit: the message will not be delivered again.
     dead_lettered,
-    dropped  ///< The broker has discarded it before it was settled.
+    dropped  ///< The broker has discarded the message before it was settled.
 };
 
-/// A step as a line of a timeline. Nothing in it is made printable yet, and arrows are `->`.
+/// A step as one line of a timeline. The texts are raw: unprintable characters are not escaped yet,
+/// and arrows are written `->`.
 struct Line {
     Mark mark = Mark::none;
-    std::string who;     ///< `worker-1`; empty for the world.
+    std::string who;     ///< The actor, such as `worker-1`. Empty if the step has none.
     std::string what;    ///< The command of the protocol, or a verb: `XACK`, `crash`.
-    std::string about;   ///< `run-6`; empty if it is only about its actor.
-    std::string detail;  ///< `990-0 of worker-1, delivery 2`.
+    std::string about;   ///< The message, such as `run-6`. Empty if the step has none.
+    std::string detail;  ///< Further details: `990-0 of worker-1, delivery 2`.
 };
 
-/// `worker-1: XACK (run-6): 990-0`, for a step that has no sentence of its own.
+/// Builds a generic sentence such as `worker-1: XACK (run-6): 990-0`, for a step that has no
+/// sentence of its own.
 std::string plain_sentence(const Line& line);
 
 /// The broker's view of a message that is delivered or settled.
@@ -73,17 +76,17 @@ struct Delivery {
     std::uint32_t idle_ms = 0;
 };
 
-/// A step at which a setting made an actor do what it did.
+/// The setting that decided what an actor did at a step.
 struct Decision {
-    std::string setting;  ///< `worker.claim`
+    std::string setting;  ///< The setting's key, such as `worker.claim`.
     bool is_default = true;
 };
 
-/// What the functions of a StepInfo look at.
+/// The argument of the callbacks in `StepInfo`: one step, and the recording that it belongs to.
 struct StepContext {
     const Recording& recording;
     const sim::Step& step;
-    /// If it is not empty, long ids may be cut to their end, and then start with this.
+    /// If this is not empty, a long id may be shortened to this text followed by the id's end.
     std::string_view ellipsis = {};
 
     template <sim::Payload P>
@@ -95,45 +98,47 @@ struct StepContext {
     std::string text(sim::Subject subject) const { return recording.text(subject); }
     std::string who() const { return text(step.actor); }
     std::string subject() const { return text(step.subject); }
-    /// `XACK`
+    /// Returns the operation's name, such as `XACK`.
     std::string operation(sim::OperationKind kind) const;
-    /// `, fault 1` if a fault of the plan caused the step, and otherwise nothing.
+    /// Returns a suffix such as `, fault 1` if a planned fault caused the step, or else "".
     std::string by_fault() const;
     Line line() const;
-    /// Without a full stop.
+    /// Describes the step in a sentence, without the final full stop.
     std::string sentence() const;
 };
 
-/// One kind of step.
+/// Describes one kind of step: what it means, and how reports show it.
 struct StepInfo {
     sim::StepKind kind = 0;
-    /// As traces and JSON have it: `Delivered`.
+    /// The kind's name in traces and JSON: `Delivered`.
     std::string_view name;
     /// Fills in `what` and `detail`, and the mark if it varies.
     void (*line)(const StepContext&, Line&) = nullptr;
-    /// Without one, the sentence is made from the line.
+    /// Describes the step in a sentence. If null, `plain_sentence` builds one from the line.
     std::string (*sentence)(const StepContext&) = nullptr;
     Mark mark = Mark::none;
     Interest interest = Interest::always;
-    /// How much it explains of a later violation, from 0 to 100. An explanation leaves out steps
-    /// under 50, unless the promise has counted them.
+    /// How important the step is for explaining a later violation, from 0 to 100. An explanation
+    /// leaves out steps under 50, unless the promise's check has counted them.
     std::uint32_t weight = 50;
     Meaning meaning = Meaning::none;
-    /// The server in which it happens, if its actor is a client of that server.
+    /// Returns the server on which the step happens. Set it if the step's actor is a client.
     sim::NodeId (*node)(const StepContext&) = nullptr;
     Delivery (*delivery)(const StepContext&) = nullptr;
     Decision (*decision)(const StepContext&) = nullptr;
-    /// Of a published message: the stream, topic or queue, if there can be several.
+    /// For a step that publishes, returns the stream, topic or queue, if there can be several.
     sim::Name (*place)(const sim::Step&) = nullptr;
 };
 
-/// A reply that a reader wants to see, although it is only the engine's step `Arrived`.
+/// Describes the replies to one operation, so that reports can show them. Without it, they are the
+/// engine's generic step `Arrived`, which is hidden by default.
 struct ReplyInfo {
     std::string_view operation;
     StepInfo info;
 };
 
-/// The kinds of step of one system. Those of the engine and of actors are always in it.
+/// The `StepInfo` of each kind of step in one system. It always includes the kinds of the engine
+/// and of actors.
 class StepTable {
 public:
     StepTable();
@@ -147,7 +152,7 @@ public:
         return by_kind_[kind] == nullptr ? Meaning::none : by_kind_[kind]->meaning;
     }
     sim::KindMask kinds_with_meaning() const;
-    /// Throws sim::HarnessError for an unknown kind.
+    /// Returns the description of the step. Throws sim::HarnessError if its kind is unknown.
     const StepInfo& info(const Recording& recording, const sim::Step& step) const;
 
 private:
@@ -155,7 +160,7 @@ private:
     std::vector<ReplyInfo> replies_;
 };
 
-/// From the table of the recording.
+/// Looks the step up in the recording's `StepTable`.
 const StepInfo& info_of(const Recording& recording, const sim::Step& step);
 
 std::span<const StepInfo> engine_steps();

@@ -10,10 +10,10 @@ namespace redeliver::model {
 struct Column {
     enum class Shows : std::uint8_t {
         text,
-        message,  ///< The name of a message, or a broker's id for one.
+        message,  ///< The cell holds a message's name, or a broker's id for one.
         instant,
-        /// How long ago something happened. The cell holds when it happened, in whole milliseconds
-        /// since the trial began, by the clock of the table's node.
+        /// Reports show the cell as an age. The cell itself holds the time of the event, in whole
+        /// milliseconds since the trial began, by the clock of the table's node.
         age
     };
 
@@ -25,7 +25,7 @@ struct Column {
 
 /// The first cell of a row is its key. Rows must have the same order at every moment.
 struct Table {
-    /// Unique in a system.
+    /// The title must be unique among the tables of a system.
     std::string title;
     std::vector<Column> columns;
     std::vector<std::vector<std::string>> rows = {};

@@ -5,43 +5,45 @@
 #include <cstdint>
 #include <string_view>
 
-/// The faults of `redeliver test`. Each is a row in a table. The tester has the table of those that
-/// fit any server, and each server may have one of its own.
+/// The faults of `redeliver test`. Each fault is a `WorkerFault` in a table. The tester has a table
+/// of the faults that work with any server, and each server may add a table of its own.
 namespace redeliver::model {
 
 class Server;
 
-/// What a fault can do to the worker and the request at which it fires. One that fires while the
-/// workers are idle has neither, and may use only the members that need neither.
+/// The actions that a fault can take on the worker and the request at which it fires. A fault that
+/// fires while the workers are idle has no worker and no request, so it may call only the functions
+/// that need neither.
 class FaultControls {
 public:
     virtual ~FaultControls() = default;
 
-    /// The server whose table has the fault, or else the one that got the request.
+    /// The server that defines the fault, or else the server that got the request.
     virtual Server& server() = 0;
-    /// The port by which that server knows the worker.
+    /// The port by which `server()` identifies the worker.
     virtual std::uint16_t port() const = 0;
 
     /// Executes the request, unless that has been done.
     virtual void execute() = 0;
     /// Calls `Server::inject` with the name of the fault.
     virtual void inject() = 0;
-    /// The same, and calls `Server::heal` after this real time, or after so many further steps.
+    /// Like `inject`, and calls `Server::heal` after `time` (real time) or `steps` further steps.
     virtual void inject_for(std::chrono::milliseconds time, std::size_t steps) = 0;
-    /// The worker will see an error. It may back off, so the trial checks that it reads again.
+    /// Declares that the worker will see an error. The worker may back off, so the trial checks
+    /// that it reads messages again.
     virtual void disturb() = 0;
     virtual void disturb_all() = 0;
-    /// As in an outage, workers may exit and leave the rest to their supervisor.
+    /// Allows workers to exit and rely on their supervisor for a restart, as they may in an outage.
     virtual void allow_exits() = 0;
 
-    /// SIGKILL. Another process takes the worker's place.
+    /// Kills the worker with SIGKILL, and starts another process in its place.
     virtual void kill() = 0;
     virtual void kill_and_rename() = 0;
-    /// SIGTERM. Another process takes the worker's place when it has exited.
+    /// Sends SIGTERM to the worker, and starts another process when the worker has exited.
     virtual void terminate() = 0;
-    /// SIGSTOP, until the other workers have had the chance to take over.
+    /// Stops the worker with SIGSTOP until the other workers have had the chance to take over.
     virtual void pause() = 0;
-    /// The same, but only until another worker has done the job or has passed it by.
+    /// Like `pause`, but only until another worker has done the job or has skipped it.
     virtual void pause_briefly() = 0;
     /// Starts one more process of the worker's service. It does nothing unless the service uses
     /// consumer groups or belongs to an application.
@@ -51,96 +53,109 @@ public:
     virtual void cut() = 0;
     /// Closes all connections to the server, and refuses new ones for this long.
     virtual void take_down(std::chrono::milliseconds time) = 0;
-    /// The same until the program stops trying, or until the horizon.
+    /// Like `take_down`, until the program stops retrying or `TimeLimits::horizon` has passed.
     virtual void take_down_for_long() = 0;
-    /// Sends the reply, closes all connections to the server, and takes the request back.
+    /// Sends the reply, closes all connections to the server, and rolls the request back. This
+    /// simulates a failover to a replica that never got the write.
     virtual void fail_over() = 0;
-    /// Executes the request only after this long. Time is skipped meanwhile.
+    /// Delays the request by this long. Idle time is skipped during the delay.
     virtual void hold_request(std::chrono::milliseconds time) = 0;
-    /// Holds the request until a timer has had the chance to commit its message, and then kills.
+    /// Delays the request until a timer, such as auto-commit, has had the chance to commit the
+    /// request's message. Then kills the worker.
     virtual void hold_request_and_kill() = 0;
-    /// Sends the reply only when the program gives the request up or repeats it, or at the horizon.
-    /// Then it heals the server.
+    /// Withholds the reply until the program gives up on the request or retries it, at most for
+    /// `TimeLimits::horizon`. Then calls `Server::heal`.
     virtual void hold_reply() = 0;
-    /// Drops all bytes of the worker's connections to the server, and closes none. While the
-    /// workers are idle, it does that to all of them.
+    /// Drops all traffic on the worker's connections to the server, without closing them. If the
+    /// fault fires while the workers are idle, it affects all workers.
     virtual void silence() = 0;
-    /// The request is never executed or answered, and its connection stays open.
+    /// Ignores the request: it is never executed or answered, and its connection stays open.
     virtual void ignore() = 0;
-    /// The next trial gets new processes, because these may notice the fault only later.
+    /// Gives the next trial new worker processes, because the current ones may notice the fault
+    /// late.
     virtual void replace_workers_afterwards() = 0;
-    /// Holds the request while a second --request runs.
+    /// Delays the request while a second `--request` command runs concurrently.
     virtual void overlap() = 0;
-    /// Kills the worker, and whichever worker sends the same step next.
+    /// Kills the worker, and also the next worker that reaches the same step.
     virtual void kill_twice() = 0;
-    /// SIGKILL for the one process that has sent the request.
+    /// Kills only the process that sent the request, which may be a child of the worker (SIGKILL).
     virtual void kill_sender() = 0;
-    /// Holds the request until a lease would have run out. The worker's other threads go on.
+    /// Delays the request until a lease would have expired. The worker's other threads keep
+    /// running.
     virtual void slow_down() = 0;
-    /// Fails this step each time that it comes.
+    /// Makes this step fail every time that it is attempted.
     virtual void fail_always() = 0;
-    /// Starts a new replica while the request is held. The worker then gets SIGTERM, and stays
-    /// away.
+    /// Simulates a deployment: starts a new replica while the request is delayed. The old worker
+    /// then gets SIGTERM and is not restarted.
     virtual void deploy() = 0;
 
-    // While the workers are idle.
+    // These two are for faults that fire while the workers are idle.
 
-    /// Resets their connections to the server, and again at each kind of request that follows.
+    /// Resets the workers' connections to the server. As they recover, resets them again at each
+    /// kind of request that they send.
     virtual void break_recovery() = 0;
     /// Replaces one worker after the other, and publishes some messages after each SIGTERM.
     virtual void roll_out() = 0;
 };
 
 struct WorkerFault {
-    /// The steps at which it can be injected.
+    /// The injection points of a fault: the steps at which it can be injected.
     enum class Site : std::uint8_t {
         any_step,
-        /// Those whose `Request::faults` name it.
+        /// Requests that list this fault in `Request::faults`.
         own_request,
         /// Any step of a worker that consumes from the server, whichever server gets the request.
         consumer_step,
-        /// The same, except for fetches and commits.
+        /// Like `consumer_step`, but without fetches and commits.
         consumer_work,
         /// A request to a server that carries no messages, such as a service or a database.
         call,
-        /// `campaign/job_plans.h` chooses the steps, by their part in a request or a job.
+        /// `campaign/job_plans.h` chooses the steps, by their role in a request or a job.
         by_role,
-        /// It is planned only for moments that are no request.
+        /// No step. The fault is planned only for moments without a request, such as idle time.
         none
     };
-    /// Some requests are known to be steps only by their result, when they have been executed.
+    /// Some requests turn out to be steps only after they were executed, from their result. This
+    /// says whether the fault can still fire then: always, only if the server can undo the request,
+    /// or never.
     enum class IfExecuted : std::uint8_t { fires, needs_undo, too_late };
-    /// What the server must be to the workers.
+    /// What the fault requires of the server: nothing, that it is a broker (`messages`), or that it
+    /// is a broker from which the workers consume (`consumers`).
     enum class Needs : std::uint8_t { nothing, messages, consumers };
 
-    /// As tables, options and cases have it. Several servers may have a fault of the same name.
+    /// The fault's name in tables, options and case files. Several servers may use the same name.
     std::string_view name;
-    /// What happens, where `{}` is the step: `its worker is killed before {}`.
+    /// Describes the fault. `{}` stands for the step: `its worker is killed before {}`.
     std::string_view sentence;
-    /// What it does in place of executing the request. Null just executes it.
+    /// Runs instead of executing the request. If null, the request is executed normally.
     void (*before)(FaultControls&) = nullptr;
-    /// What it does in place of sending the reply. Null just sends it.
+    /// Runs instead of sending the reply. If null, the reply is sent normally.
     void (*after)(FaultControls&) = nullptr;
-    /// If set, it is also tried before the first message is published.
+    /// If set, the fault is also tried while the workers are idle, before the first message is
+    /// published. This function then injects it.
     void (*when_idle)(FaultControls&) = nullptr;
     Site site = Site::own_request;
     IfExecuted if_executed = IfExecuted::too_late;
     Needs needs = Needs::nothing;
-    /// It changes the whole server, so a case may name it at any request of that server.
+    /// The fault affects the whole server, so a case file may place it at any request to that
+    /// server.
     bool fires_anywhere = false;
-    /// It lasts for minutes, which is too long for workers that run in real time.
+    /// The fault lasts for minutes, so it is skipped for workers that run in real time.
     bool needs_clock = false;
-    /// A correct, ordinarily configured worker survives it, so it needs no --with.
+    /// Whether the fault is tried without `--with`. Set it if a correct worker with an ordinary
+    /// configuration survives the fault.
     bool is_default = true;
-    /// Files keep the kinds that there were when they were written. Commit 41af4f6 had generation
-    /// 1, afdbe1a 2, 6a69ffc9 3, and 4b986740 4. No older file could name the broker of a
-    /// fault of Kafka, RabbitMQ or SQS, so those of afdbe1a count as 1.
+    /// The generation of faults that introduced this one. A stored file keeps to the faults that
+    /// existed when it was written. Commit 41af4f6 had generation 1, afdbe1a had 2, 6a69ffc9 had 3,
+    /// and 4b986740 had 4. The Kafka, RabbitMQ and SQS faults of afdbe1a count as generation 1,
+    /// because no older file could name those brokers.
     int generation = 1;
 };
 
 inline constexpr int newest_fault_generation = 6;
 
-/// For any broker. Its clients survive that only if they have heartbeats or timeouts by default.
+/// A fault for any broker: its connections drop all traffic but stay open. Pass true for
+/// `is_default` only if the broker's clients have heartbeats or timeouts by default.
 constexpr WorkerFault silent_connection(bool is_default) {
     return {.name = "silent connection",
             .sentence = "the connections to the broker go silent {}",
@@ -154,7 +169,8 @@ constexpr WorkerFault silent_connection(bool is_default) {
             .generation = 3};
 }
 
-/// For a broker whose clients need several requests before they get messages.
+/// A fault that breaks the connections, and breaks them again while the client recovers. Use it for
+/// a broker whose clients need several requests before they get messages.
 inline constexpr WorkerFault break_during_recovery = {
     .name = "break during recovery",
     .sentence = "the connections to the broker break {}, and again at each request of the recovery",
@@ -168,7 +184,8 @@ inline constexpr WorkerFault break_during_recovery = {
     .needs_clock = true,
     .generation = 3};
 
-/// For `WorkerFault::before`: the server gets the request wrong, and its worker may notice.
+/// A `WorkerFault::before` that injects the server's fault and then executes the request. The
+/// worker may see an error.
 inline void inject_and_disturb(FaultControls& controls) {
     controls.inject();
     controls.disturb();
