@@ -1,4 +1,4 @@
-// What an operator does to the running system.
+// The actions of the operator and the on-call engineer: replays, and adding partitions.
 
 #include <chrono>
 #include <string>
@@ -36,7 +36,8 @@ void wait_for_alert(Orders& system) {
             system.alert_fired.add();
             return system.record(MessageId::none, AlertFired{lag, depth});
         }
-        // An event counts as progress, so one for every check would never let the trial end.
+        // Record an event only when the depth grows. Events count as progress, so an event at every
+        // check would keep the trial from ending.
         if (depth > std::exchange(last_depth, depth)) {
             system.decided("alert");
             system.record(MessageId::none, AlertSilent{lag, depth});
@@ -46,7 +47,7 @@ void wait_for_alert(Orders& system) {
 
 void replay_log(Orders& system) {
     using namespace std::chrono_literals;
-    // The nightly job that deletes old rows of processed_messages has run meanwhile.
+    // Simulate the nightly job that deletes old rows of processed_messages before the replay.
     DatabaseClient database = system.database.client();
     const Duration oldest = Orders::elapsed() - system.deduplication_retention;
     system.decided("deduplication_retention");
@@ -54,7 +55,8 @@ void replay_log(Orders& system) {
         database.query("DELETE FROM processed_messages WHERE processed_at < $1", {oldest.count()})))
         System::sleep_for(1s);
     system.is_replay_requested = true;
-    // A trial waits for an actor that sleeps, and the consumers notice only after their poll.
+    // Keep the trial running until the consumers see the request, which happens after their current
+    // poll. A trial does not end while an actor sleeps.
     System::sleep_for(10s);
 }
 
@@ -68,7 +70,8 @@ void replay_dead_letters(Orders& system) {
                                .auto_offset_reset = kafka::OffsetReset::earliest,
                                .isolation = kafka::Isolation::read_committed});
     consumer.subscribe({std::string(dead_letter_topic)});
-    // It stops at today's end of the topic, because an order that fails again comes back there.
+    // Replay only as many records as the topic holds now. An order that fails again returns to this
+    // topic, and would otherwise be replayed forever.
     for (std::uint64_t left = system.kafka.lag(group, dead_letter_topic); left > 0;) {
         const std::vector<kafka::ConsumerRecord> records = consumer.poll(1s);
         for (const kafka::ConsumerRecord& record : records) {
@@ -96,7 +99,8 @@ void add_partitions(Orders& system) {
                                    : 2 * system.cluster.topics.front().partitions;
     while (system.kafka.create_partitions(orders_topic, total) != kafka::Error::none)
         System::sleep_for(1s);
-    // The order service gets a new producer, so it uses the new partitions before consumers do.
+    // Restart the order service's producer, so that it uses the new partitions before the consumers
+    // notice them.
     System::sleep_for(100ms);
     ++system.producer_restarts;
     system.is_intake_stopped = false;

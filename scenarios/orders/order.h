@@ -13,12 +13,12 @@ struct Order {
     std::uint32_t number = 0;
     std::uint32_t customer = 0;
 
-    /// `order-17`
+    /// The order's id, such as `order-17`.
     std::string id() const { return "order-" + std::to_string(number); }
 };
 
 std::string encode(const Order& order);
-/// Nothing if the value is malformed.
+/// Returns nullopt if the value is malformed.
 std::optional<Order> decode(std::string_view value);
 
 }  // namespace redeliver::orders

@@ -76,7 +76,7 @@ private:
     void send(std::uint32_t number) {
         const auto on_result = [this, number](const kafka::SendResult& result) {
             Orders::History& known = system_.history(number);
-            // Kafka's producer reports a send that succeeds as accepted.
+            // Kafka's producer records the order as accepted, so confirm() is not needed.
             if (result.ok()) {
                 known.is_confirmed = true;
                 return;
@@ -91,7 +91,8 @@ private:
         producer_->send(orders_topic, record_of(system_.history(number).arrival), on_result);
     }
 
-    /// A crash between the send and the DELETE publishes an order twice.
+    /// The outbox relay: publishes the rows of the outbox and then deletes them. A crash between
+    /// the send and the DELETE publishes an order twice.
     [[noreturn]] void relay() {
         DatabaseClient database = system_.database.client();
         kafka::Producer producer = system_.kafka.producer(system_.producer);

@@ -1,4 +1,4 @@
-// Who is in the order system, and what it promises.
+// Sets up the processes of the order system, its payment provider and its promises.
 
 #include "scenarios/orders/orders.h"
 
@@ -61,7 +61,8 @@ Orders::Orders()
     if (alert != Alert::none) actor("on-call", [this] { run_on_call(*this); });
     if (schema_rollout != Rollout::none && !is_registered()) schema_refused_.add();
     wait_for(std::max({first_retry_delay, second_retry_delay, 2 * work_time.longest()}));
-    // A parked order is tried again until the earlier ones of its customer are done.
+    // With park_key there is no limit, because a parked order is retried until the customer's
+    // earlier orders are done.
     if (on_failure != OnFailure::park_key) limits_attempts_to(10);
     const int readers = std::min(consumers, cluster.topics.front().partitions);
     const int each = handling == Handling::batch        ? consumer.max_poll_records
@@ -91,7 +92,8 @@ void Orders::add_promises() {
     at_most_once<Charged>();
     none_lost<Charged>();
     if (charge == Charge::topic)
-        // The ledger books a result after its offset is committed, so this one stays untested.
+        // The ledger books a charge only after the order's offset is committed, so this promise
+        // does not apply. Declare it on an event that never occurs.
         at_every<NeverRecorded>("charged_before_settling", "It does not apply to charge=topic.",
                                 [](const NeverRecorded&) { return Found{}; });
     else

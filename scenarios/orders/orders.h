@@ -47,8 +47,9 @@ struct ProviderReply {
 };
 using Provider = Server<ProviderRequest, ProviderReply>;
 
-/// One trial of the order system. Its members survive crashes, so they hold only what lies outside
-/// the processes: what customers and the provider know, and what the promises count.
+/// One trial of the order system. Its members survive crashes, so they hold only state that lives
+/// outside the simulated processes: what customers and the payment provider know, and the counters
+/// that the promises check.
 class Orders final : public Settings {
 public:
     static constexpr std::string_view summary =
@@ -59,16 +60,17 @@ public:
          "dead_letters_are_deserved"});
     static std::span<const scenarios::EmbeddedFile> stories();
 
-    /// What is known about an order outside the system.
+    /// What has really happened to one order. The promises check the system against this record.
     struct History {
         Arrival arrival = {};
         Duration placed_at{};
-        std::uint32_t position = 0;  ///< In the order of arrival, which numbers do not follow.
-        bool is_confirmed = false;   ///< The customer was told that it was accepted,
-        bool is_rejected = false;    ///< or that it failed.
+        /// The order's rank by arrival time, from 1. It can differ from the order's number.
+        std::uint32_t position = 0;
+        bool is_confirmed = false;  ///< The customer was told that the order was accepted.
+        bool is_rejected = false;   ///< The customer was told that the order failed.
         bool is_paid = false;
         std::uint8_t failures = 0;
-        std::uint8_t attempts_started = 0;  ///< One bit for each.
+        std::uint8_t attempts_started = 0;  ///< A bit mask with one bit for each attempt.
     };
 
     Orders();
@@ -84,13 +86,15 @@ public:
     std::uint32_t consumer_version() const { return version_of(Rollout::consumers_first); }
     /// Whether the next attempt at this order will fail.
     bool will_fail(const Order& order);
-    /// The business logic: it takes time, and may fail or crash. False if it has failed.
+    /// Runs the business logic for an order, which takes time and may fail or crash the process.
+    /// Returns false if it failed.
     bool do_work(const Order& order);
     void note_paid(const Order& order);
-    /// The customer is told that the order is accepted.
+    /// Records that the customer was told that the order is accepted.
     void confirm(std::uint32_t number);
-    /// Stands for the job that deletes old rows of processed_messages. That job matters only when
-    /// a paid order comes again, so it runs only then. False if the database did not answer.
+    /// Simulates the job that deletes old rows of processed_messages. The job matters only when a
+    /// paid order is delivered again, so it runs only then. Returns false if the DELETE failed or
+    /// got no answer.
     bool delete_expired_rows(DatabaseClient& client, const Order& order);
     void note_busy(int number) {
         if (busy_.insert(number).second) busy_consumers_.add();
@@ -117,14 +121,15 @@ public:
 
     bool has_failed_send = false;
 
-    // The operator's switches.
+    // Flags that the operator and the on-call engineer set. They survive crashes.
     bool is_intake_stopped = false;
     std::uint32_t producer_restarts = 0;
     bool is_replay_requested = false;
     bool is_operation_done = false;
     bool is_alert_handled = false;
 
-    /// The ledger stores its offset together with its balances.
+    /// The next offset that the ledger will book. The ledger stores it together with its balances,
+    /// so it survives a crash.
     kafka::Offset ledger_offset = 0;
 
 private:
@@ -133,7 +138,7 @@ private:
     void add_promises();
 
     std::uint32_t arrivals_ = 0;
-    std::vector<History> histories_;  // By number.
+    std::vector<History> histories_;  // Indexed by order number.
     std::set<std::string> provider_keys_;
     std::set<std::string> provider_charges_;
     std::uint64_t paid_in_time_ = 0;
@@ -144,7 +149,7 @@ private:
         rare_path("schema_refused", "The registry refused version 2, so nobody was upgraded.");
 };
 
-// The actors.
+// The entry points of the simulated processes.
 void run_order_service(Orders& system);
 void run_payment_consumer(Orders& system, int number);
 void run_shipping_consumer(Orders& system);

@@ -1,4 +1,4 @@
-// Two consumers that only some stories have.
+// The shipping consumer and the ledger, which only some stories use.
 
 #include <chrono>
 #include <string>
@@ -11,7 +11,8 @@ namespace {
 
 constexpr std::string_view shipping_group = "shipping";
 
-/// False if the database did not answer.
+/// Stores a shipment, unless processed_messages already has the order. Returns false if a statement
+/// failed or got no answer.
 bool ship(Orders& system, DatabaseClient& database, const Order& order) {
     if (!succeeded(database.query("BEGIN"))) return false;
     const auto marked = database.query(mark_processed, {consumer_column(system, shipping_group),
@@ -26,7 +27,7 @@ bool ship(Orders& system, DatabaseClient& database, const Order& order) {
 
 }  // namespace
 
-/// A second group on the same topic.
+/// Runs a member of `shipping`, a second consumer group on the orders topic.
 void run_shipping_consumer(Orders& system) {
     using namespace std::chrono_literals;
     kafka::ConsumerConfig config = system.consumer;
@@ -44,8 +45,9 @@ void run_shipping_consumer(Orders& system) {
     }
 }
 
-/// Books each record of the topic `payments` as a charge. It keeps its offset with its balances, so
-/// it books every record once, and counts only what the payment consumers have written twice.
+/// Books each record of the topic `payments` as a charge. The ledger stores its offset with its
+/// balances, so it books every record exactly once. A double charge therefore means that the
+/// payment consumers wrote the record twice.
 void run_ledger(Orders& system) {
     using namespace std::chrono_literals;
     kafka::Consumer consumer =

@@ -25,7 +25,8 @@ struct ProducerFenced {
         "epoch";
 };
 
-/// Every owner of a partition uses the same transactional.id for it.
+/// The transactional producer for one input partition. Every consumer that owns the partition uses
+/// the same transactional.id, so a new owner fences the previous one.
 struct PartitionWriter {
     PartitionWriter(Orders& system, TopicPartition partition)
         : producer(system.kafka.producer(
@@ -76,7 +77,7 @@ public:
             } else {
                 if (system_.commit == Commit::before_work) consumer_.commit();
                 process(records, handler_);
-                // A crash just before this line delivers all these records again.
+                // A crash just before this line causes all these records to be redelivered.
                 commit_finished_work();
             }
             if (system_.is_replay_requested && !std::exchange(has_replayed_, true))
@@ -104,14 +105,15 @@ private:
             else
                 wait = pool_ ? pool_poll_timeout : handler.handle(record);
             if (!wait) continue;
-            // To sleep here would miss max.poll.interval.ms. So it pauses, and goes on polling.
+            // Sleeping here could exceed max.poll.interval.ms. Pause the partition and keep polling
+            // instead.
             consumer_.seek(record.partition, record.offset);
             consumer_.pause(record.partition);
             paused_until_[record.partition] = Orders::elapsed() + *wait;
         }
     }
 
-    /// Returns how long the next poll may take.
+    /// Resumes the paused partitions whose wait is over. Returns the timeout for the next poll.
     Duration resume_what_is_due() {
         Duration timeout = pool_ && pool_->unfinished() > 0 ? pool_poll_timeout : 5s;
         std::erase_if(paused_until_, [&](const auto& paused) {
@@ -149,7 +151,8 @@ private:
         if (pool_) pool_->drain();
         if (may_commit) commit_finished_work();
         if (!pool_) return;
-        // The partitions that it keeps have lost their queued records too.
+        // drain() also dropped the queued records of the partitions that this consumer keeps, so
+        // seek back to fetch them again.
         for (const kafka::PartitionOffset& position : pool_->reset())
             consumer_.seek(position.partition, position.offset);
     }
@@ -158,7 +161,8 @@ private:
         while (producer.init_transactions() != Error::none) System::sleep_for(1s);
     }
 
-    /// What it sends and the offsets that it has read are committed together, or not at all.
+    /// Processes the records in one Kafka transaction. The records that the handler sends and the
+    /// consumed offsets are committed together, or not at all.
     Error transact(const std::vector<ConsumerRecord>& records, kafka::Producer& producer,
                    RecordHandler& handler) {
         producer.begin_transaction();
@@ -181,12 +185,13 @@ private:
 
     void process_in_transaction(const std::vector<ConsumerRecord>& records) {
         if (records.empty() || transact(records, producer_, handler_) == Error::none) return;
-        start_transactions(producer_);  // It aborts the open one.
+        start_transactions(producer_);  // This aborts the open transaction.
         for (const TopicPartition partition : consumer_.assignment())
             consumer_.seek_to_committed(partition);
     }
 
-    /// Fences the previous owner before it reads the offset, which that owner could still move.
+    /// Fences the partition's previous owner, and only then reads the committed offset. Until it is
+    /// fenced, that owner could still commit.
     void take_over(TopicPartition partition) {
         start_transactions(
             writers_.try_emplace(partition, system_, partition).first->second.producer);
@@ -206,8 +211,8 @@ private:
             if (error == Error::producer_fenced || error == Error::invalid_producer_epoch) {
                 system_.record(batch.front()->message, ProducerFenced{});
                 system_.producer_fenced.add();
-                // A new epoch now would fence the new owner. The next poll shows who owns the
-                // partition.
+                // Do not initialize the producer again here: a new epoch would fence the
+                // partition's new owner. The next poll shows who owns the partition.
                 writers_.erase(writer);
                 consumer_.seek_to_committed(partition);
             } else if (error != Error::none) {

@@ -34,7 +34,8 @@ Payments::Result Payments::pay(const Order& order, MessageId message) {
         database_.query("ROLLBACK");
         return result;
     }
-    // If only the answer is lost, the next attempt finds the row in processed_messages.
+    // If the commit succeeds but its reply is lost, the next attempt finds the row in
+    // processed_messages and skips the order.
     return succeeded(database_.query("COMMIT")) ? Result::done : Result::outage;
 }
 
@@ -43,7 +44,8 @@ Payments::Result Payments::pay_in_transaction(const Order& order, MessageId mess
     if (system_.deduplication == Deduplication::none) {
         system_.decided("deduplication", message);
     } else {
-        // The insert is the check. A second consumer waits here until the first has committed.
+        // The insert doubles as the duplicate check. A second consumer with the same order blocks
+        // here until the first one's transaction ends.
         const auto marked = database_.query(
             mark_processed,
             {consumer_column(system_, payment_group), order.id(), Orders::elapsed().count()});

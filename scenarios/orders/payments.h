@@ -11,15 +11,15 @@ namespace redeliver::orders {
 class Payments {
 public:
     enum class Result : std::uint8_t {
-        done,    ///< It is paid, now or earlier.
-        failed,  ///< Something is wrong with this order, perhaps only for now.
+        done,    ///< The order is paid, by this attempt or an earlier one.
+        failed,  ///< The work on this order failed. A retry may succeed.
         outage   ///< A server did not answer, so the order may or may not be paid.
     };
 
     Payments(Orders& system, DatabaseClient database, kafka::Producer& producer);
 
     Result pay(const Order& order, MessageId message);
-    /// One transaction for all. False if it did not go through.
+    /// Pays all orders in one transaction. Returns false if the commit was not confirmed.
     bool pay_all(std::span<const Order> orders);
 
 private:
@@ -40,7 +40,7 @@ inline bool succeeded(const Outcome<SqlAnswer>& outcome) {
 inline constexpr std::string_view mark_processed =
     "INSERT INTO processed_messages VALUES ($1, $2, $3) ON CONFLICT DO NOTHING";
 
-/// What a group writes into the column `consumer`.
+/// The value that a consumer group writes into the column `consumer` of processed_messages.
 inline std::string_view consumer_column(const Settings& settings, std::string_view group) {
     return settings.deduplication == Deduplication::id_only ? "any" : group;
 }

@@ -29,7 +29,8 @@ RecordHandler::RecordHandler(Orders& system, kafka::Producer& producer)
       payments_(system, database_, producer) {}
 
 std::optional<Duration> RecordHandler::handle(const kafka::ConsumerRecord& record) {
-    // No retry can cure these two.
+    // A retry cannot fix a malformed payload or an unknown schema version, so both are
+    // dead-lettered at once.
     const std::optional<Order> order = decode(record->value);
     if (!order) return dead_letter(record, "malformed payload");
     if (order->version > 1) system_.decided("schema_rollout", record->message);
@@ -45,7 +46,8 @@ std::optional<Duration> RecordHandler::handle(const kafka::ConsumerRecord& recor
         known != attempts_in_place_.end())
         attempts = known->second;
     if (system_.on_failure == OnFailure::park_key) {
-        // The table, and not this process, remembers: after a rebalance another consumer needs it.
+        // Parked orders are kept in a table and not in memory, because another consumer needs them
+        // after a rebalance.
         const auto earlier =
             database_.query("SELECT * FROM parked_orders WHERE customer = $1 AND position < $2",
                             {order->customer, system_.history(order->number).position});
@@ -124,7 +126,8 @@ std::optional<Duration> RecordHandler::dead_letter(const kafka::ConsumerRecord& 
 
 std::optional<Duration> RecordHandler::forward(const kafka::ConsumerRecord& record,
                                                std::string_view topic, kafka::Headers headers) {
-    // It waits for the acknowledgement, because the commit that follows gives up the original.
+    // Wait for the broker's acknowledgement. The original record's offset is committed next, so the
+    // order would be lost if this send failed unnoticed.
     const kafka::SendResult result = producer_
                                          .send(topic, {.key = record->key,
                                                        .value = record->value,

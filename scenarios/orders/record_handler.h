@@ -13,24 +13,25 @@ namespace redeliver::orders {
 /// How long a record of a retry topic must still wait. Zero or less once it is due.
 Duration time_until_due(const Settings& settings, const kafka::ConsumerRecord& record);
 
-/// Takes one record to its end: paid, forwarded to a retry topic, or dead-lettered. Each thread has
-/// its own.
+/// Processes one record until it is paid, forwarded to a retry topic, or dead-lettered. Each thread
+/// has its own RecordHandler.
 class RecordHandler {
 public:
     RecordHandler(Orders& system, kafka::Producer& producer);
 
-    /// Nothing if the record's offset may be committed. Otherwise, how long to wait before handling
-    /// it again.
+    /// Returns nullopt if the record's offset may be committed. Otherwise returns how long to wait
+    /// before handling the record again.
     std::optional<Duration> handle(const kafka::ConsumerRecord& record);
-    /// False if the records must be handled one by one.
+    /// Pays the records as one batch. Returns false if they must be handled one by one instead.
     bool handle_all(std::span<const kafka::ConsumerRecord> records);
-    /// How many payments were interrupted. Each may have sent its result already.
+    /// How many payments an outage has interrupted. Each of them may already have sent its result
+    /// to Kafka.
     std::uint32_t outages() const { return outages_; }
 
 private:
     std::optional<Duration> handle_failure(const kafka::ConsumerRecord& record, const Order& order,
                                            std::uint32_t attempts);
-    /// To the next retry topic.
+    /// Forwards the record to the next retry topic.
     std::optional<Duration> retry_later(const kafka::ConsumerRecord& record, const Order& order,
                                         std::uint32_t attempts);
     std::optional<Duration> dead_letter(const kafka::ConsumerRecord& record,
@@ -38,14 +39,16 @@ private:
     std::optional<Duration> forward(const kafka::ConsumerRecord& record, std::string_view topic,
                                     kafka::Headers headers);
     std::optional<Duration> unpark(const Order& order);
-    /// The wait grows while a server is down.
+    /// Returns how long to wait after a server did not answer. The wait doubles with each outage in
+    /// a row, from 500 ms up to 15 s.
     Duration after_outage();
 
     Orders& system_;
     kafka::Producer& producer_;
     DatabaseClient database_;
     Payments payments_;
-    std::map<std::uint32_t, std::uint32_t> attempts_in_place_;  // By order. A crash forgets them.
+    // Failed attempts by order number, for on_failure=retry_in_place. A crash loses the counts.
+    std::map<std::uint32_t, std::uint32_t> attempts_in_place_;
     Duration outage_backoff_{};
     std::uint32_t outages_ = 0;
 };

@@ -14,7 +14,7 @@ About length_of(std::string_view says, Duration least = 1us) {
     return {.says = says, .least = least.count(), .timer = About::Timer::no};
 }
 
-/// A duration that describes the situation, and is never suggested as a fix.
+/// Describes a duration setting that is part of the load, and so is never suggested as a fix.
 About given(std::string_view says) {
     return {.says = says, .timer = About::Timer::no, .role = About::Role::load};
 }

@@ -18,7 +18,7 @@ inline constexpr std::string_view dead_letter_topic = "orders.dlq";
 inline constexpr std::string_view payments_topic = "payments";
 inline constexpr std::string_view payment_group = "payment";
 
-// The first value of each is the default. settings.cpp says what they mean.
+// Each enum lists the values of one setting, with the default first. settings.cpp describes them.
 enum class Publish : std::uint8_t { direct, outbox };
 enum class PartitionKey : std::uint8_t { order, customer };
 enum class OnSendFailure : std::uint8_t { resend, give_up };
@@ -99,7 +99,8 @@ public:
         return reader == writer || schema_change != (reader < writer ? SchemaChange::removed_field
                                                                      : SchemaChange::added_field);
     }
-    /// Whether the registry's check lets version 2 in. It sees fields, and not what they mean.
+    /// Whether the schema registry's compatibility check accepts version 2. The check compares only
+    /// fields, so it does not notice that a field's meaning has changed.
     bool is_registered() const {
         using enum Compatibility;
         return (can_read(2, 1) || compatibility == none || compatibility == forward) &&
@@ -116,7 +117,8 @@ private:
     void read_application();
     void check_combinations() const;
 
-    /// The words are in the order of the enumeration.
+    /// Declares a setting whose value is one of `words`, and returns the chosen value. `words` must
+    /// be in the order of the enum's values. `usual` is the index of the default.
     template <class Enum>
     Enum choice(std::string_view name, std::initializer_list<std::string_view> words,
                 const About& about, std::size_t usual = 0) {

@@ -36,7 +36,8 @@ void ThreadPool::run_thread(Queue& queue) {
         const kafka::ConsumerRecord record = std::move(queue.records.front());
         queue.records.pop_front();
         system_.decided("handling", record->message);
-        // The operating system does not start threads in the order in which they got their work.
+        // Add a random delay of under 1 ms, because the operating system does not run threads in
+        // the order in which they got their work.
         const std::uint64_t bits = system_.world().choices().bits(
             sim::Label{"thread start"}, system_.world().key_of(record->message));
         System::sleep_for(Duration{sim::below(1000, bits)});

@@ -20,10 +20,12 @@ public:
     std::size_t unfinished() const { return unfinished_; }
     /// Drops the records that no thread has started, and waits for the others.
     void drain();
-    /// What to commit now, by the setting `commit`.
+    /// The offsets to commit now. The setting `commit` decides whether they may pass unfinished
+    /// records.
     std::vector<kafka::PartitionOffset> offsets() const;
     void note_committed(const std::vector<kafka::PartitionOffset>& offsets);
-    /// After `drain`: where each partition must be read again.
+    /// Clears the progress, and returns the offset from which each partition must be read again.
+    /// Call it after `drain`.
     std::vector<kafka::PartitionOffset> reset();
 
 private:
@@ -41,7 +43,8 @@ private:
 
     Orders& system_;
     kafka::Producer& producer_;
-    std::deque<Queue> queues_;  // One for each thread, or one for all.
+    // One per thread with handling=queue_per_key, or else one shared queue.
+    std::deque<Queue> queues_;
     std::map<std::string, own::OneAtATime> locks_;
     std::map<kafka::TopicPartition, Progress> progress_;
     std::size_t unfinished_ = 0;
