@@ -40,7 +40,8 @@ public:
     }
 
 private:
-    /// Null for the handler of requests.
+    /// Points to the `children` field of the queue or table that the handler reads. Null for the
+    /// request handler.
     const std::uint32_t* source_of(const Handler& handler) const {
         if (handler.trigger == Trigger::request) return nullptr;
         return handler.trigger == Trigger::queue
@@ -84,7 +85,8 @@ private:
 
     void write(const Step& step, std::uint32_t children, const Handler& handler) {
         Table& table = design_.tables[step.target];
-        // Each handler has rows of its own in the inbox.
+        // Each handler has its own rows in the inbox, so the inbox may mix children and whole
+        // messages.
         if (table.name == inbox_table)
             table.children = std::max(table.children, children);
         else if (step.verb == Verb::insert || table.is_keyed)
@@ -104,7 +106,8 @@ private:
 
     Section& in_;
     Design& design_;
-    /// For the `children` of each place, the first handler that sends something there.
+    /// The first handler that sends to each queue, table or service. The key is the address of that
+    /// target's `children` field.
     std::map<const std::uint32_t*, std::string> senders_;
 };
 

@@ -5,8 +5,10 @@
 
 namespace redeliver::pipeline {
 
-/// Follows each fan-out up to its join, and notes the steps, queues, tables and services that get
-/// children. Throws BadInput if one of them gets both children and whole messages.
+/// A step can fan a message out into several child messages, which a `join` collects again. This
+/// function follows each fan-out to its join, and marks the steps, queues, tables and services that
+/// receive children. Throws BadInput if a queue, table or service receives both children and whole
+/// messages.
 void trace_children(Section& in, Design& design);
 
 }  // namespace redeliver::pipeline

@@ -10,10 +10,10 @@ namespace redeliver::pipeline {
 
 namespace {
 
-/// A list of steps, and the way to it.
+/// Where a list of steps is in the design, and what has happened before it runs.
 struct Place {
     std::string path;
-    std::string name;  ///< `pay`, or `on_error of 'call card' in pay`
+    std::string name;  ///< The list's name in messages: `pay`, or `on_error of 'call card' in pay`.
     int failures = 0;
     bool is_settled = false;
 };
@@ -82,12 +82,13 @@ private:
                 fmt::format("'{}'{} in {}", words_of(step),
                             is_unique ? "" : fmt::format(" (step {})", at + 1), place.name);
             last = step.point = add({.path = path, .missed = name + " never ran", .follows = last});
-            // Such a step runs, but can never do what it is there for. No trial reaches this point.
+            // The step looks for a status or mark that nothing sets. Add a point that no trial can
+            // reach, so that the coverage report shows the mistake.
             if (std::string mistake = why_never_matched(design_, step); !mistake.empty())
                 add({path + ".match", name + " never found a match", last, std::move(mistake)});
             place.is_settled |= settles(step);
             for_each_branch(design_, step, [&](const std::string& key, Steps& branch) {
-                // It takes a fault to make a duplicate, too.
+                // `if_exists` counts as a failure too, because only a fault causes a duplicate.
                 const bool is_failure = key.starts_with("on_") || key == "if_exists";
                 add_branch(branch,
                            {fmt::format("{}.{}", path, key), fmt::format("{} of {}", key, name),

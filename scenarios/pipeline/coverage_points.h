@@ -4,8 +4,9 @@
 
 namespace redeliver::pipeline {
 
-/// Fills Design::coverage_points with every handler, step and branch that the story writes, and
-/// gives each its index. It also warns of a branch that does not settle its message.
+/// Adds a coverage point to Design::coverage_points for every handler, step and branch in the
+/// story, and stores the point's index in it. Also warns about a branch that neither acks nor nacks
+/// its message.
 void add_coverage_points(Design& design);
 
 }  // namespace redeliver::pipeline

@@ -16,7 +16,8 @@ using RocketDeadLetter = model::rocketmq::Step<model::rocketmq::Action::dead_let
 using RocketPublished = model::rocketmq::Step<model::rocketmq::Action::queued>;
 using Handlers = std::vector<const Handler*>;
 
-/// Whether the step gives the handler a message. A dead letter is no way to an effect.
+/// Whether the step sends a message to the handler, through a queue or a polled table. A publish to
+/// a dead-letter queue does not count.
 bool triggers(const Design& design, const Step& step, const Handler& handler) {
     if (step.verb == Verb::publish)
         return handler.trigger == Trigger::queue && handler.queue == step.target &&
@@ -26,7 +27,7 @@ bool triggers(const Design& design, const Step& step, const Handler& handler) {
            (handler.poll.where.empty() || handler.poll.where == step.status);
 }
 
-/// Whether the handler gets what the step sends, or waits for what it writes.
+/// Whether the handler consumes what the step publishes, or reads the table that the step writes.
 bool depends_on(const Design& design, const Step& step, const Handler& handler) {
     if (step.verb == Verb::publish) return triggers(design, step, handler);
     if (!is_write(step) || step.verb == Verb::remove) return false;
@@ -39,7 +40,7 @@ bool depends_on(const Design& design, const Step& step, const Handler& handler) 
     return reads;
 }
 
-/// These handlers, and all that follow from them.
+/// Returns the handlers in `reached`, and all handlers downstream of them according to `follows`.
 template <class Follows>
 Handlers reach(const Design& design, Handlers reached, const Follows& follows) {
     for (std::size_t next = 0; next < reached.size(); ++next)
@@ -81,7 +82,8 @@ bool feeds(const Design& design, const Handler& handler, const Queue& dead) {
     return does;
 }
 
-/// Calls and writes, each with its status and its amount.
+/// A set of calls and writes. Each is the service or table, the status that is set, and the amount
+/// that is added.
 using Work = std::set<std::tuple<std::string, std::string, std::int64_t>>;
 
 void add_work(const Steps& steps, Work& work) {
@@ -93,7 +95,7 @@ void add_work(const Steps& steps, Work& work) {
     }
 }
 
-/// What the handlers can do to a message for which nothing fails.
+/// The calls and writes that these handlers and those downstream can make if no step fails.
 Work work_of(const Design& design, const Handlers& handlers) {
     Work work;
     for (const Handler* const handler : reach(design, handlers, triggers))
@@ -101,8 +103,8 @@ Work work_of(const Design& design, const Handlers& handlers) {
     return work;
 }
 
-/// Whether the handlers of the dead letters have this effect in place of the failed ones. Another
-/// change of a keyed row is no such effect: it may compensate.
+/// Whether the dead-letter queue's `readers` produce this effect in place of the `failed` handlers.
+/// On a keyed table only the same update counts, because a different one may be a compensation.
 bool make_up_for(const Design& design, const Handlers& readers, const Handlers& failed,
                  const std::string& effect) {
     const Table* const table = find_named(design.tables, effect);
@@ -169,7 +171,7 @@ void DeadLetters::observe(const sim::Step& step) {
     if (const auto* const each = step.as<RocketPublished>()) name = each->fields.place;
     if (name == sim::Name::none) return;
     const std::string_view place = backstage_.world().names().text(name);
-    // Brokers add `.fifo`, a subscription or the number of a queue to the name.
+    // Strip the suffix that brokers add to the name: `.fifo`, a subscription or a queue number.
     const std::string_view stem = place.substr(0, place.find_first_of("./-"));
     for (const Queue& queue : design_.queues)
         if (queue.is_dead_letter_queue && stem == topic_of(design_, queue) &&
@@ -191,7 +193,8 @@ void DeadLetters::observe_in(const Queue& dead, const sim::Step& step) {
     else
         for (const std::string& group : groups_that_feed(design_, dead))
             owners_.emplace(step.subject, group);
-    // The broker takes it for an ordinary queue, because handlers use it.
+    // Handlers publish to this queue, so the broker reports an ordinary publish. Report it to the
+    // promises as a dead letter.
     if (step.kind == QueuePublished::kind || step.kind == RocketPublished::kind)
         backstage_.promises().on_broker(model::Meaning::dead_lettered,
                                         {step.number, step.at, step.subject});
@@ -206,7 +209,7 @@ bool DeadLetters::excuse(MessageId message, const std::string& effect) const {
     Handlers failed;
     for (const Handler& handler : design_.handlers)
         if (owners_.contains({message, owner_name(handler)})) failed.push_back(&handler);
-    // What the handlers of the dead letters do is still owed.
+    // The effect is still required if the handlers of the dead-letter queue should produce it.
     for (const Queue& queue : design_.queues)
         if (queue.is_final &&
             std::ranges::any_of(

@@ -15,7 +15,7 @@ std::uint32_t attempt_limit(const Design& design, const Queue& queue) {
     constexpr std::uint32_t rocketmq_default = 17;
     if (queue.attempts > 0) return queue.attempts;
     if (design.broker.kind == BrokerKind::rabbitmq) return rabbitmq_default;
-    // An orderly listener tries for ever.
+    // RocketMQ's orderly listener retries forever.
     return design.broker.kind == BrokerKind::rocketmq && !queue.is_ordered ? rocketmq_default : 0;
 }
 
@@ -37,7 +37,8 @@ Duration longest_timer(const Design& design) {
         for_each_step(handler, [&](const Step& step) {
             if (is_session_lock(handler, step)) expiry = std::max(expiry, step.after);
         });
-        // Any retention is shorter than some outage, so outlasting a clean-up would show nothing.
+        // Ignore clean-up jobs and redrives. Some outage is longer than any retention period, so a
+        // pause that outlasts a clean-up would prove nothing.
         const bool only_cleans_up = std::ranges::all_of(handler.steps, [](const Step& step) {
             return step.verb == Verb::remove && !step.undoes;
         });
@@ -46,7 +47,8 @@ Duration longest_timer(const Design& design) {
         if (only_cleans_up || redrives) continue;
         age = std::max(age, handler.poll.older_than);
         poll = std::max(poll, handler.poll.every);
-        // A delay in a branch is a retry of the message itself, which races with nothing.
+        // Only the main steps count. A delay in a branch just retries the same message, so it
+        // causes no race.
         for (const Step& step : handler.steps)
             if (step.verb == Verb::insert || step.verb == Verb::publish)
                 delay = std::max(delay, step.after);

@@ -19,7 +19,8 @@
 /// docs/guides/pipeline.md says what each member means.
 namespace redeliver::pipeline {
 
-/// Every pipeline can use this table. Its key is the message together with the handler.
+/// The inbox table for deduplication, which every pipeline can use without declaring it. Its
+/// primary key is the message and the handler.
 inline constexpr std::string_view inbox_table = "processed_messages";
 
 enum class BrokerKind : std::uint8_t { redis, kafka, rabbitmq, sqs, rocketmq, pulsar };
@@ -31,7 +32,8 @@ struct Broker {
 
     // Kafka
     std::uint32_t brokers = 3;
-    std::size_t acks = 0;  ///< all, 1 or 0.
+    /// The producer's `acks` as an index: 0 is "all", 1 is "1", and 2 is "0".
+    std::size_t acks = 0;
     std::uint32_t min_insync_replicas = 0;
     std::size_t protocol = 0;  ///< A kafka::GroupProtocol.
     Duration session_timeout{};
@@ -44,30 +46,32 @@ struct Broker {
 struct Queue {
     std::string name;
     Duration timeout{};
-    std::uint32_t attempts = 0;  ///< 0 leaves the limit to the broker.
+    /// Attempts before a message is dead-lettered. 0 means the broker's default.
+    std::uint32_t attempts = 0;
     std::string dead = {};
     std::uint32_t partitions = 3;
     bool is_ordered = false;
     std::optional<Duration> retry_delay = {};
-    /// The consumer groups that read it.
+    /// The consumer groups that read this queue.
     std::vector<std::string> groups = {};
-    /// The delays with which steps publish to it.
+    /// The distinct delays (`after`) of the steps that publish to this queue.
     std::set<Duration> delays = {};
-    /// If it carries the children of messages, how many each message has.
+    /// The number of children per message if this queue carries a fan-out, or else 0.
     std::uint32_t children = 0;
-    /// It says so itself, or another queue names it under `dead`.
+    /// True if the story sets `dead_letters` on this queue, or another queue names it under `dead`.
     bool is_dead_letter_queue = false;
-    /// It is a dead-letter queue, and no handler tries its messages again.
+    /// True for a dead-letter queue whose messages no handler retries.
     bool is_final = false;
 };
 
 struct Table {
     std::string name;
     bool is_unique = false;
-    /// It has one row for each session from the start, whose counter has this value.
+    /// A keyed table has one row per session, which exists from the start. `counter` is the initial
+    /// value of each row's counter.
     bool is_keyed = false;
     std::int64_t counter = 0;
-    /// As in Queue.
+    /// The number of children per message if a fan-out writes to this table, or else 0.
     std::uint32_t children = 0;
 };
 
@@ -75,7 +79,7 @@ struct Table {
 struct Performance {
     Distribution time = {};
     std::uint32_t failures_per_million = 0;
-    std::uint32_t capacity = 0;  ///< 0 means no limit.
+    std::uint32_t capacity = 0;  ///< Concurrent requests. 0 means no limit.
     bool refuses = false;
 };
 
@@ -83,11 +87,11 @@ struct Service {
     std::string name;
     Performance performance = {};
     bool honours_keys = false;
-    /// Zero means for ever.
+    /// How long the service remembers an idempotency key. Zero means forever.
     Duration key_lifetime{};
-    /// The service whose call it takes back.
+    /// The service whose call this one compensates, as a refund undoes a charge. May be empty.
     std::string undoes = {};
-    /// As in Queue.
+    /// The number of children per message if a fan-out calls this service, or else 0.
     std::uint32_t children = 0;
 };
 
@@ -114,7 +118,7 @@ enum class Verb : std::uint8_t {
 
 enum class Key : std::uint8_t { none, message, fresh };
 
-/// What a step demands of the row of a key.
+/// The `if` condition of a step on a keyed table, such as "newer" or "at least 1".
 struct Condition {
     enum class Kind : std::uint8_t { none, newer, unchanged, at_least, below } kind = Kind::none;
     std::int64_t amount = 0;
@@ -126,11 +130,13 @@ using PointIndex = std::optional<std::size_t>;
 struct Step;
 struct Steps : std::vector<Step> {
     using vector::vector;
-    /// Nothing for steps that the story does not write, such as the default `nack`.
+    /// The coverage point of this list. Unset for steps that are not in the story, such as the
+    /// default `nack`.
     PointIndex point = {};
 };
 
-/// What follows a step that fails. If `on_no_answer` is absent, `on_error` covers that case too.
+/// The steps to run when a step fails. If `on_no_answer` is absent, `on_error` covers that case
+/// too.
 struct ErrorBranches {
     std::optional<Steps> on_error;
     std::optional<Steps> on_no_answer;
@@ -138,52 +144,55 @@ struct ErrorBranches {
 
 struct Step {
     Verb verb = Verb::work;
-    /// The table, mark, service or queue, and the index of all but a mark.
+    /// `name` is the table, mark, service or queue that the step uses. `target` is its index in the
+    /// Design's list. A mark has no index.
     std::string name = {};
     std::size_t target = 0;
     Distribution time = {};
     /// The delay of a message or a row, or the expiry of a mark.
     Duration after{};
-    /// The status that it gives a row, and the one that the row must have. Both may be empty.
+    /// `status` is the status that the step gives a row, and `where` is the status that the row
+    /// must already have. Both may be empty.
     std::string status = {};
     std::string where = {};
     Condition condition = {};
-    /// What it adds to the counter.
+    /// The amount that the step adds to the counter of a keyed row.
     std::int64_t add = 0;
     bool locks = false;
-    /// A `delete` takes the effect of its row back, and does not only clean up.
+    /// For `delete`: the step compensates the row's effect, and is not just a clean-up.
     bool undoes = false;
-    /// It is done once for each of so many children, which it creates.
+    /// If not 0, the step fans out: it creates this many children, and runs once for each.
     std::uint32_t children = 0;
-    /// It is about one child, and not about the whole message.
+    /// True if the step handles one child of a fan-out, and not the whole message.
     bool is_for_child = false;
-    /// Poison and flaky messages fail here, as they do in `work`.
+    /// For `publish`: poison and flaky messages fail at this step, as they do in `work`.
     bool can_reject = false;
-    /// statements.h lists its parameters.
+    /// The step's SQL statement, if it has one. See Parameters in statements.h for its parameters.
     std::string sql = {};
-    /// A publish without one uses the session of the message.
+    /// The idempotency key of a `call`, or the partition key of a `publish`. A publish with
+    /// Key::none uses the message's session.
     Key key = Key::none;
     bool waits = true;
     bool covers_batch = false;
-    /// All messages of a session share the mark.
+    /// For `mark` and `unmark`: all messages of a session share one mark, as with a lock.
     bool is_for_session = false;
-    /// An `unmark` leaves alone what another message has set.
+    /// For `unmark`: the step does not delete a mark that another message has set.
     bool checks_owner = false;
-    /// A `join` waits for the rows that exist so far, and not for all children.
+    /// For `join`: the step waits only for the rows that exist so far, and not for all children.
     bool joins_rows = false;
     Duration timeout{};
     std::uint32_t tries = 1;
     Duration backoff{};
     std::optional<Steps> if_exists = {};
-    /// On a keyed table and in a `join`, the story calls it `else`.
+    /// The branch that the story calls `if_missing`, or `else` on a keyed table and in a `join`.
     std::optional<Steps> if_missing = {};
     ErrorBranches errors = {};
     PointIndex point = {};
-    /// An index in Design::lines. Nothing for the default `nack`.
+    /// An index in Design::lines. Unset for the default `nack`.
     std::optional<std::size_t> line = {};
 };
 
-/// `ack`, `insert orders`
+/// The step's verb and target, such as `ack` or `insert orders`.
 std::string words_of(const Step& step);
 
 inline bool is_statement(const Step& step) {
@@ -193,19 +202,19 @@ inline bool is_statement(const Step& step) {
            verb == join;
 }
 
-/// Whether it can change a table.
+/// Whether the step can change a table.
 inline bool is_write(const Step& step) {
     return is_statement(step) && step.verb != Verb::read && step.verb != Verb::join;
 }
 
-/// Whether it can have `on_error`.
+/// Whether the step can fail, and so can have an `on_error` branch.
 inline bool can_fail(const Step& step) {
     using enum Verb;
     const Verb verb = step.verb;
     return verb != rollback && verb != ack && verb != nack && verb != reply && verb != pause;
 }
 
-/// The back-off doubles up to this.
+/// The limit of a step's backoff, which doubles after each try.
 inline Duration longest_backoff(const Step& step) {
     constexpr int most_growth = 64;
     return most_growth * step.backoff;
@@ -213,16 +222,16 @@ inline Duration longest_backoff(const Step& step) {
 
 enum class Trigger : std::uint8_t { request, queue, rows };
 
-/// Polls a table.
+/// How a handler polls a table for rows, as an outbox relay does.
 struct Poll {
     std::string table;
     Duration every{};
     Duration older_than{};
     std::string where = {};
     bool locks = false;
-    /// It takes the latest due time as $1.
+    /// The SQL that finds the due rows. $1 is the latest due time to include.
     std::string select = {};
-    /// Locks the polled row, with the parameters of a step.
+    /// The SQL that locks one polled row. $1 is the message, $2 its due time and $3 the child.
     std::string lock = {};
 };
 
@@ -236,18 +245,20 @@ struct Handler {
     std::uint32_t concurrency = 1;
     std::uint32_t batch = 1;
     bool gives_rest_back = false;
-    /// One failure brings the whole batch back, as with AWS Lambda.
+    /// If true, one failure causes the whole batch to be redelivered, as with AWS Lambda.
     bool fails_whole_batch = false;
-    /// Reached when such a failure brings back a message that had succeeded.
+    /// The coverage point for a failed batch that redelivers a message which had succeeded.
     PointIndex whole_batch_point = {};
     /// An index in Design::lines.
     std::size_t line = 0;
-    /// Zero switches each of these off.
+    /// How often the handler extends the timeout of its messages, and the least time between two
+    /// messages (its rate limit). Zero disables either one.
     Duration extends_every{};
     Duration between_messages{};
     Steps steps = {};
     ErrorBranches errors = {};
-    /// From this attempt on, `on_give_up` takes the place of `errors`. 0 means never.
+    /// A failure in this attempt or a later one runs `on_give_up` instead of `errors`. 0 means
+    /// never.
     std::uint32_t gives_up_after = 0;
     std::optional<Steps> on_give_up = {};
 };
@@ -255,12 +266,13 @@ struct Handler {
 /// A message, or one of its children.
 struct Item {
     MessageId message = MessageId::none;
-    /// From 1, or 0 for the message itself.
+    /// The child's number, from 1. 0 means the whole message.
     std::uint32_t child = 0;
     auto operator<=>(const Item&) const = default;
 };
 
-/// A table or a service. With a status, only the rows that have it count.
+/// The side effect that a promise is about: rows in a table, or calls to a service. If `status` is
+/// set, only rows with that status count.
 struct Effect {
     std::string name = {};
     std::string status = {};
@@ -282,23 +294,25 @@ struct Promise {
         adds,
         recovers
     } kind = Kind::exactly_once;
-    /// `card_exactly_once`
+    /// The name that reports show, such as `card_exactly_once`.
     std::string name = {};
     Effect effect = {};
-    /// For the promises that relate two effects. Optional for `adds`.
+    /// The second effect of a promise that relates two, such as `only_if`. Optional for `adds`.
     Effect other = {};
     std::vector<std::string> statuses = {};
     std::int64_t amount = 0;
-    /// The limits of `between`. For `recovers`, the time to recover and the latency after it.
+    /// For `between`: the lower and upper limit. For `recovers`: the time allowed for recovery, and
+    /// the highest latency allowed afterwards.
     Duration earliest{};
     Duration latest{};
     /// For `recovers`: when the overload ends, if that is later than the last fault.
     Duration from{};
-    /// For `recovers`: how many of the later messages must succeed, in millionths.
+    /// For `recovers`: the share of messages that must succeed after the recovery, in millionths.
     std::uint32_t share = 1'000'000;
 };
 
-/// Whether it is about more than the number, the order and the times of one kind of effect.
+/// Whether the promise is about stored state or relates two effects. The other promises check only
+/// the count, order or timing of one effect.
 inline bool is_about_state(const Promise& promise) {
     using enum Promise::Kind;
     const Promise::Kind kind = promise.kind;
@@ -310,7 +324,7 @@ inline bool is_about_state(const Promise& promise) {
 struct Operation {
     enum class Kind : std::uint8_t { scale, deploy, partitions, skip } kind = Kind::scale;
     Duration at{};
-    /// The index of the handler for the first two kinds, and of the queue for the others.
+    /// An index in Design::handlers for `scale` and `deploy`, and in Design::queues otherwise.
     std::size_t target = 0;
     std::uint32_t to = 0;
     Duration every{};
@@ -334,27 +348,29 @@ struct Design {
     std::uint32_t user_tries = 0;
     bool has_marks = false;
 
-    /// The members of `system` as the story has them, without `kind`.
+    /// The story's `system` object as JSON, without `kind`.
     scenarios::json::Value written;
-    /// All that `--set` can change, with the values of this design.
+    /// Every setting that `--set` can change, with its value in this design.
     std::vector<scenarios::Setting> settings;
-    /// The keys that the story sets and that its broker does not have.
+    /// The keys that the story sets but that have no effect, such as an option of another broker.
     std::vector<std::string> ignored;
     std::vector<scenarios::CoveragePoint> coverage_points;
     std::vector<std::string> warnings;
     std::vector<model::HandlerLine> lines;
 };
 
-/// How many processes of this handler run at some time in a trial.
+/// The largest number of processes that this handler has during a trial, including scale-ups.
 std::uint32_t most_processes(const Design& design, std::size_t handler);
 
 /// The attempts after which the broker dead-letters a message of this queue. 0 if it never does.
 std::uint32_t attempt_limit(const Design& design, const Queue& queue);
 
-/// Whether the step takes a session's mark that its own handler releases.
+/// Whether the step acquires a lock: it sets a per-session mark that the same handler later
+/// deletes.
 bool is_session_lock(const Handler& handler, const Step& step);
 
-/// See SystemKind::longest_timer. Zero if the design has none.
+/// How long a message must be delayed for the design's own timers to fire, such as a lock's expiry
+/// or a poll's `older_than`. Zero if the design has no timers.
 Duration longest_timer(const Design& design);
 
 /// The queue, table, service or handler with this name, or null.
@@ -365,12 +381,14 @@ auto* find_named(Named& all, std::string_view name) {
     return found == all.end() ? nullptr : &*found;
 }
 
-/// How many children of a message have an effect on this table or service. 0 if the message has.
+/// The number of children per message that write to this table or call this service. 0 if whole
+/// messages do.
 std::uint32_t children_at(const Design& design, std::string_view effect);
-/// `row in orders`, `update of stock`, `call to card`
+/// Describes an effect for reports: `row in orders`, `update of stock` or `call to card`.
 std::string noun_of(const Design& design, const Effect& effect);
 
-/// Calls `visit` with the key that the story uses and the steps, for each branch of the step.
+/// Calls `visit(key, steps)` for each branch of the step. `key` is the branch's name in the story,
+/// such as `on_error`.
 template <class Owner, class Visit>
 requires std::same_as<std::remove_const_t<Owner>, Step>
 void for_each_branch(const Design& design, Owner& step, const Visit& visit) {
@@ -383,7 +401,8 @@ void for_each_branch(const Design& design, Owner& step, const Visit& visit) {
     if (step.errors.on_no_answer) visit("on_no_answer", *step.errors.on_no_answer);
 }
 
-/// The same for the lists of a handler that the story writes, from `steps` on.
+/// Calls `visit(key, steps)` for each top-level list that the story gives the handler: `steps`,
+/// `on_error`, `on_no_answer` and `on_give_up`. Default lists are skipped.
 template <class Owner, class Visit>
 requires std::same_as<std::remove_const_t<Owner>, Handler>
 void for_each_list(const Design& design, Owner& handler, const Visit& visit) {
@@ -396,7 +415,7 @@ void for_each_list(const Design& design, Owner& handler, const Visit& visit) {
         if (*steps && written->find(key) != nullptr) visit(key, **steps);
 }
 
-/// Calls `visit` for each step, also in branches.
+/// Calls `visit` for each step, including the steps in branches.
 template <class List, class Visit>
 requires std::same_as<std::remove_const_t<List>, Steps>
 void for_each_step(List& steps, const Visit& visit) {

@@ -25,13 +25,14 @@ using Update = History::Update;
 using Instance = History::Instance;
 using Messages = std::vector<MessageId>;
 
-/// Whether the effect still counts in the end.
+/// Whether the effect still exists at the end: it was neither lost nor undone, and has the wanted
+/// status, if there is one.
 bool stands(const Instance& entry, const Effect& effect) {
     return !entry.is_lost && !entry.is_undone &&
            (effect.status.empty() || entry.statuses.back().name == effect.status);
 }
 
-/// When it first was such an effect, whatever became of it later.
+/// When the entry first matched `effect`, even if it was changed, lost or undone later.
 std::optional<Occurrence> first_time(const Instance& entry, const Effect& effect) {
     for (const History::Status& status : entry.statuses)
         if (effect.status.empty() || status.name == effect.status) return status.since;
@@ -92,11 +93,10 @@ private:
 
     std::string text(MessageId message) const { return evidence_.backstage.world().text(message); }
 
-    // ------------------------------------------------------------------ the rows and calls of a
-    // message
+    // Checks of the rows and calls of one message.
 
-    /// The first child that `entry` needs the other effect of, and in which `counts` finds none.
-    /// 0 stands for the whole message.
+    /// Returns the first child that lacks the other effect which `entry` requires, or nullopt if
+    /// none does. `counts` decides which of `others` qualify. Child 0 means the whole message.
     template <class Counts>
     std::optional<std::uint32_t> missing(const Instance& entry, std::span<const Instance> others,
                                          const Counts& counts) const {
@@ -113,7 +113,8 @@ private:
     void check_relation(MessageId message, const std::vector<Instance>& entries) {
         const std::span<const Instance> others = entries_of(promise_.other, message);
         const std::string other_noun = noun_of(evidence_.design, promise_.other);
-        // A refund takes back the very charge that its own `only_if` asks for.
+        // With "refund only if charge", the refund itself undoes the charge. So an undone charge
+        // must still count here.
         const Service* const service = find_named(evidence_.design.services, name_);
         const bool undoes_other = promise_.kind == only_if && service != nullptr &&
                                   service->undoes == promise_.other.name;
@@ -126,7 +127,7 @@ private:
             matters();
             const std::string has = "has " + with_article(event()) + for_child(entry.child);
             if (promise_.kind == only_after) {
-                // One transaction commits all its rows at the same time.
+                // Equal times count as earlier, because a transaction commits all its rows at once.
                 const auto is_earlier = [&](const Instance& other) {
                     const auto since = first_time(other, promise_.other);
                     return since && since->at <= when->at;
@@ -177,7 +178,7 @@ private:
                                 states().get(message).reason_to_owe(), event(), for_child(child)));
     }
 
-    // ------------------------------------------------------------------ the row of a key
+    // Checks of one key's row in a keyed table.
 
     void check_key(std::uint32_t key, const Messages& messages) {
         std::vector<Update> updates;
@@ -185,7 +186,8 @@ private:
             found != history_.updates(name_).end())
             updates = found->second;
         const std::string place = fmt::format("key {} in {}", key, name_);
-        // Other transactions have seen a counter below zero, even if a failover lost it later.
+        // Check lost updates too: other transactions could see a negative counter, even if a
+        // failover lost the update later.
         if (promise_.kind == never_negative) return check_floor(place, updates);
         std::erase_if(updates, [](const Update& each) { return each.is_lost; });
         const KeyedRow row = history_.row_of(name_, key);
@@ -208,7 +210,8 @@ private:
     void check_floor(const std::string& place, const std::vector<Update>& updates) {
         for (std::size_t at = 0; at < updates.size(); ++at) {
             const auto& [when, before, after, is_stale, is_lost, entry] = updates[at];
-            // With plenty left, a missing check does not show.
+            // The promise counts as tested only when the counter gets close to zero. With plenty
+            // left, a missing check would go unnoticed.
             if (after.counter < before.counter - after.counter || after.counter <= 0) matters();
             if (after.counter >= 0 || after.counter >= before.counter) continue;
             const MessageId earlier = at == 0 ? when.message : updates[at - 1].when.message;
@@ -238,7 +241,7 @@ private:
                             place, row.version, evidence_.version_of(newest)));
     }
 
-    /// By how much the message should have changed the counter, given that it has by `actual`.
+    /// By how much the message should have changed the counter. `actual` is by how much it did.
     std::int64_t share_of(MessageId message, std::int64_t actual) const {
         if (promise_.other.name.empty()) {
             // A message that was given up may have stopped before or after its update.

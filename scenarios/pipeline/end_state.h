@@ -7,7 +7,8 @@
 
 namespace redeliver::pipeline {
 
-/// The fold of a promise about state. It checks the whole history when the trial is over.
+/// Creates the checker for a promise about state (see is_about_state). It checks the whole history
+/// when the trial ends.
 std::unique_ptr<properties::DeliveryPromise> make_end_state_promise(const Promise& promise,
                                                                     const Evidence& evidence);
 

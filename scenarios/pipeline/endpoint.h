@@ -19,17 +19,18 @@ struct Request {
     std::uint32_t child = 0;
 };
 
-/// After `rejected`, it is no use to ask again. `refused` means that no connection was made.
+/// `rejected` is a permanent error, so a retry cannot help. `refused` means that no connection was
+/// made.
 enum class Answer : std::uint8_t { ok, failed, rejected, refused };
 
-/// A node that serves requests: a service, or a process of the handler that users call. It starts
-/// a thread only when all others are busy.
+/// A node that serves requests: either a service, or one process of the request handler. It starts
+/// a new thread only when all its threads are busy.
 class Endpoint {
 public:
     using Inbox = sim::Inbox<Request, Answer>;
     /// Serves one request, and calls `answer` for it.
     using Serve = std::function<void(const Inbox::Received&)>;
-    /// Called at each start of the node. The function that it returns makes each thread's Serve.
+    /// Called each time the node starts. It returns a factory that creates one Serve per thread.
     using Start = std::function<std::function<Serve()>()>;
 
     Endpoint(System& system, std::string name, scenarios::Role role, std::uint32_t most_threads,
@@ -47,11 +48,11 @@ public:
     Endpoint(const Endpoint&) = delete;
     Endpoint& operator=(const Endpoint&) = delete;
 
-    /// A new connection from the caller's node.
+    /// Opens a connection from the calling process's node to this endpoint.
     sim::ConnectionId connect() {
         return world_.network().connect(sim::Process::current()->node(), node_);
     }
-    /// Nothing if no answer has come.
+    /// Sends a request and waits for the answer. Returns nullopt if no answer arrives.
     std::optional<Answer> call(sim::ConnectionId connection, sim::OperationKind operation,
                                Request request, Duration timeout) {
         const auto outcome = sim::request(*sim::Process::current(), inbox_.exchanges(),

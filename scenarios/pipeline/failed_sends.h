@@ -9,8 +9,8 @@
 
 namespace redeliver::pipeline {
 
-/// Counts the requests that got no answer. The six brokers' clients only say that a publish has
-/// failed, and these counts show whether anything was sent.
+/// Counts the requests that were refused or lost. The brokers' clients report only that a publish
+/// failed. These counts show whether the message may have been sent all the same.
 class FailedSends final : private sim::StepSink {
 public:
     struct Counts {
@@ -35,7 +35,8 @@ private:
                                            : lost_[{step.actor, step.subject}]);
     }
 
-    // RabbitMQ's client is refused when it opens a channel, which is about no message.
+    // Refusals are counted per node and not per message, because RabbitMQ's client is refused while
+    // it opens a channel, which belongs to no message.
     std::map<sim::NodeId, std::uint32_t> refused_;
     std::map<std::pair<sim::NodeId, sim::Subject>, std::uint32_t> lost_;
 };

@@ -13,7 +13,8 @@ using Repeat = sim::Fail::Repeat;
 bool is_request(const InjectionPoint& at) {
     return at.what == InjectionPoint::What::handler_request;
 }
-/// An error means that the step had no effect. Without an answer, it may have had one.
+/// An error is injected only before a step, because it means that the step had no effect. A missing
+/// answer can also be injected after the step has taken effect.
 bool is_before(const InjectionPoint& at) { return at.point == sim::Point::before_send; }
 
 constexpr model::VariantInfo error_answer = {
@@ -66,7 +67,8 @@ constexpr auto past_timer = std::to_array<model::VariantInfo>({
      .heading = ">timer",
      .says = "the process pauses until the design's longest older_than or delay is over",
      .applies = is_before},
-    // If a second process takes the message over, only the broker can hold it up for so long.
+    // Pausing a handler is not enough if another process takes its message over. Only a pause of
+    // the broker then delays the message for long enough.
     {.variant = model::FaultVariant{263},
      .victim = model::Victim::server,
      .name = "pause_broker_past_timer",
@@ -78,7 +80,8 @@ constexpr auto past_timer = std::to_array<model::VariantInfo>({
          }},
 });
 
-/// A story gets random failures from `fails` and `workload.flaky`, so plans never draw these.
+/// Describes a fault that makes a step fail. These faults are never placed at random, because a
+/// story gets random failures from `fails` and `workload.flaky`.
 template <With with, Repeat repeat>
 constexpr model::FaultInfo step_failure(const model::VariantInfo& variant) {
     return {.kind = static_cast<model::FaultKind>(variant.variant),

@@ -6,7 +6,8 @@
 
 namespace redeliver::pipeline {
 
-/// The faults of services, those that make a step of a handler fail, and pauses past a timer.
+/// The faults that only pipelines have: service crashes and slowdowns, failures of a handler's
+/// step, and pauses that outlast one of the design's timers.
 std::span<const model::FaultInfo> pipeline_faults();
 
 }  // namespace redeliver::pipeline

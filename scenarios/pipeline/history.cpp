@@ -64,7 +64,8 @@ KeyedRow History::row_of(const std::string& table, std::uint32_t key) const {
 sim::StepNumber History::write_behind_miss(const Step& step, Item item) const {
     const auto found = writes_.find({step.target, item.message});
     if (found == writes_.end()) return sim::no_step;
-    // A write that would have matched was committed while the answer was on its way.
+    // Skip writes that would have matched. They were committed after the step's query, while its
+    // answer was in flight.
     for (const Write& write : found->second | std::views::reverse) {
         const bool is_its_row = item.child == 0 || write.child == 0 || write.child == item.child;
         const bool matches = write.status && (step.where.empty() || write.status == step.where);
@@ -76,7 +77,7 @@ sim::StepNumber History::write_behind_miss(const Step& step, Item item) const {
 void History::record_write(std::size_t table, RowChange change, model::database::RowView row,
                            const own::Moment& moment) {
     const Table& written = design_.tables[table];
-    // The inbox holds the name of a handler in the place of a status.
+    // The inbox is skipped, because its status column holds a handler's name and not a status.
     if (written.is_keyed || written.name == inbox_table) return;
     Write write{.step = moment.step,
                 .child = static_cast<std::uint32_t>(written.children > 0 ? row[3].integer() : 0)};
@@ -113,7 +114,7 @@ void History::on_row(std::size_t table, RowChange change, model::database::RowVi
     if (backstage_.annotated() != nullptr) {
         record_write(table, change, row, moment);
         note_counted(name, moment);
-        // The inbox holds the name of a handler in the place of a status.
+        // The inbox's status column holds a handler's name, so describe the row without it.
         if (name == inbox_table && change == RowChange::inserted)
             backstage_.annotated()->remarks[moment.step].sentence =
                 "postgres commits a row in " + name + " for " +
@@ -150,7 +151,8 @@ void History::on_keyed_row(Place& place, RowChange change, model::database::RowV
     const auto key = static_cast<std::uint32_t>(std::stoul(std::string(row[1].text())));
     const KeyedRow now{std::string(row[2].text()), row[3].integer(), row[4].integer()};
     if (change == RowChange::reverted) {
-        // A failover reports only the row that it has kept, however many updates it has lost.
+        // A failover reports only the row that survived, and not the updates that it lost. Mark
+        // updates as lost, newest first, until one matches that row.
         for (Update& update : place.updates[key] | std::views::reverse) {
             if (update.is_lost) continue;
             if (update.after == now) return;
@@ -186,7 +188,8 @@ void History::on_call(const Service& service, std::uint32_t child, const own::Mo
     }
     const auto undone = places_.find(service.undoes);
     if (undone == places_.end()) return;
-    // It takes back one call, or one for each child. A call that comes later stays.
+    // A compensating call undoes one earlier call, or one for each child. It does not undo a call
+    // that is made later.
     std::set<std::uint32_t> children;
     for (Instance& entry : undone->second.entries[moment.subject])
         if (!entry.is_undone && (child == 0 || entry.child == 0 || entry.child == child))
@@ -194,7 +197,7 @@ void History::on_call(const Service& service, std::uint32_t child, const own::Mo
 }
 
 void History::count(Place& place, const own::Moment& moment) {
-    // The promise book counts the rows and calls of whole messages itself.
+    // The PromiseBook already counts the rows and calls of whole messages.
     if (place.children == 0 && !place.is_keyed) return;
     std::vector<int> of_child(std::max(place.children, 1U));
     for (const Instance& entry : place.entries[moment.subject])

@@ -18,8 +18,9 @@
 
 namespace redeliver::pipeline {
 
-/// The effects of a trial, with what became of each. It keeps them only for the tables and
-/// services whose promises need more than a count for each message.
+/// Records the effects of a trial (rows and calls), and whether each was later changed, lost or
+/// undone. It tracks only the tables and services whose promises need more than a count per
+/// message.
 class History {
 public:
     struct Status {
@@ -30,9 +31,10 @@ public:
     struct Instance {
         std::uint32_t child = 0;
         std::int64_t due = 0;
-        /// The first is its creation, and the last is current. Only a row has names here.
+        /// The status changes, from the creation to the current one. Only the rows of plain and
+        /// unique tables have status names.
         std::vector<Status> statuses;
-        /// The database has lost its commit.
+        /// The database lost the commit, as in a failover.
         bool is_lost = false;
         bool is_undone = false;
     };
@@ -40,24 +42,26 @@ public:
         properties::Occurrence when;
         KeyedRow before;
         KeyedRow after;
-        /// It has written back a row that had changed since it was read.
+        /// A lost update: the handler wrote back a row that had changed since it read it.
         bool is_stale = false;
         bool is_lost = false;
-        /// Its position among the entries of its message.
+        /// The index of this update in `entries()` for its message.
         std::size_t entry = 0;
     };
-    /// How the effects of a message's children are counted for the message: by the child that has
-    /// most, by the one that has fewest, or by the first of these if that is more than one.
+    /// How the effect counts of a message's children combine into one count for the message. `most`
+    /// takes the highest count, and `fewest` the lowest. `strict` takes the highest if it is above
+    /// 1, and otherwise the lowest, so it is 1 only if every child has exactly one effect.
     enum class Count : std::uint8_t { most, fewest, strict };
 
     History(const Design& design, own::Backstage& backstage);
 
-    /// The event as which the promise book gets this count.
+    /// The name of the event under which this count is reported to the PromiseBook.
     static std::string event_of(const std::string& effect, Count count);
 
-    // What a handler is about to send. The database's changes do not show it.
+    // A handler calls these before it sends a statement. They record its intent, which the
+    // database's row changes do not show.
     void will_delete(const Step& step, MessageId message);
-    /// `seen` is null unless it writes back what it has read.
+    /// `seen` is the row that the handler read, if the step writes it back. Otherwise it is null.
     void will_update(const std::string& table, MessageId message, const KeyedRow* seen);
 
     void on_row(std::size_t table, own::RowChange change, model::database::RowView row,
@@ -67,13 +71,14 @@ public:
     const std::map<MessageId, std::vector<Instance>>& entries(const std::string& effect) const {
         return places_.at(effect).entries;
     }
-    /// By key, in the order of their commits.
+    /// The updates of a keyed table by key, in commit order.
     const std::map<std::uint32_t, std::vector<Update>>& updates(const std::string& table) const {
         return places_.at(table).updates;
     }
     KeyedRow row_of(const std::string& table, std::uint32_t key) const;
-    /// The write because of which this step has found no row: the last one that deleted or lost it,
-    /// or left it with another status. `no_step` if there is none, or if the trial is not recorded.
+    /// The write that explains why this step found no row: the last one that deleted or lost the
+    /// row, or gave it another status. Returns `no_step` if there is none, or if the trial is not
+    /// recorded.
     sim::StepNumber write_behind_miss(const Step& step, Item item) const;
 
 private:
@@ -85,14 +90,14 @@ private:
         std::map<std::uint32_t, std::vector<Update>> updates = {};
         std::set<MessageId> undoing = {};
         std::map<MessageId, KeyedRow> seen = {};
-        /// What the promise book has been told of each message, by Count.
+        /// The counts last reported to the PromiseBook for each message, indexed by Count.
         std::map<MessageId, std::array<int, 3>> counted = {};
     };
 
     struct Write {
         sim::StepNumber step = sim::no_step;
         std::uint32_t child = 0;
-        /// Nothing if the row is gone afterwards.
+        /// The row's status after the write. Unset if the row was deleted or lost.
         std::optional<std::string> status = {};
     };
 
@@ -100,19 +105,20 @@ private:
                       const own::Moment& moment);
     void on_keyed_row(Place& place, own::RowChange change, model::database::RowView row,
                       const own::Moment& moment);
-    /// These two keep Recording::effects, if the trial is recorded.
+    /// These two functions update Recording::effects, if the trial is recorded.
     void record_effect(const Effect& effect, const own::Moment& moment);
     void erase_effects(const std::string& place, MessageId message);
-    /// Notes the step for each promise that is about this table or service, if the trial is
-    /// recorded.
+    /// If the trial is recorded, adds the step to Recording::counted for each promise about this
+    /// table or service.
     void note_counted(const std::string& place, const own::Moment& moment);
-    /// Tells the promise book how many effects the message has now.
+    /// Reports the message's current number of effects to the PromiseBook.
     void count(Place& place, const own::Moment& moment);
 
     const Design& design_;
     own::Backstage& backstage_;
     std::map<std::string, Place, std::less<>> places_;
-    /// By table and message, if the trial is recorded. Keyed tables have `updates` instead.
+    /// The writes to each table, by table index and message. Filled only if the trial is recorded.
+    /// Keyed tables use Place::updates instead.
     std::map<std::pair<std::size_t, MessageId>, std::vector<Write>> writes_;
 };
 

@@ -82,7 +82,7 @@ std::string missing_row_text(const Step& step) {
                                                    : "");
 }
 
-/// `on_error runs: rollback, ack`
+/// Describes a branch for an explanation, such as `on_error runs: rollback, ack`.
 std::string branch_text(const std::string& key, const Steps& branch) {
     if (branch.empty()) return key + " skips all later steps";
     std::string text = key + " runs: ";
@@ -90,7 +90,7 @@ std::string branch_text(const std::string& key, const Steps& branch) {
     return text;
 }
 
-/// Null if these branches do not say what follows this failure.
+/// The branch that handles this failure, or null if there is none.
 const Steps* branch_in(const ErrorBranches& branches, Result failure) {
     if (failure == Result::no_answer && branches.on_no_answer) return &*branches.on_no_answer;
     return branches.on_error ? &*branches.on_error : nullptr;
@@ -126,7 +126,8 @@ void Interpreter::start(Item item, Source& source) {
 
 Result Interpreter::handle(Item item, Source& source) {
     start(item, source);
-    // For a consumer without a `work` step, all its steps together are the work.
+    // If a consumer has no `work` step, its steps together count as one piece of work when repeated
+    // work is counted.
     const bool is_work = handler_.trigger == Trigger::queue &&
                          std::ranges::count(handler_.steps, Verb::work, &Step::verb) == 0;
     if (is_work) system_.note_work(handler_, works_done_++, item);
@@ -149,7 +150,8 @@ Result Interpreter::handle_row(Item item, std::int64_t due, Source& source) {
         result = result_of(row);
         if (model::Recording::Remark* const remark = system_.last_remark(message_))
             remark->sentence.clear();
-        // The poll must not spin on a row that another thread holds.
+        // No row means that another thread has locked or already handled it. Return a failure, so
+        // that the poller sleeps and does not spin on the row.
         if (result == Result::done)
             result = row->rows.empty() ? Result::failed : run(handler_.steps, false);
     }
@@ -171,7 +173,8 @@ Result Interpreter::run(const Steps& steps, bool is_error_branch) {
             remark_on_failure(step, branch);
             roll_back();
             if (branch != nullptr) run(*branch, true);
-            // The message must not stay with this handler because its own clean-up has failed.
+            // A step of an error branch has failed. Nack the message, so that it does not stay
+            // unacknowledged with this handler.
             if (is_error_branch && !has_own && handler_.trigger == Trigger::queue)
                 execute({.verb = Verb::nack});
             return outcome.result;
@@ -281,7 +284,8 @@ Interpreter::Outcome Interpreter::execute_with_tries(const Step& step) {
         backoff = std::min(2 * backoff, longest_backoff(step));
         const bool may_have_effect = outcome.result == Result::no_answer;
         outcome = execute(step);
-        // A server that has crashed during the first try refuses the second, which proves nothing.
+        // An earlier try got no answer, so it may have taken effect. A refused retry does not
+        // change that: the server may have crashed during the earlier try.
         if (may_have_effect && outcome.result == Result::refused)
             outcome.result = Result::no_answer;
     }
@@ -350,7 +354,8 @@ Interpreter::Outcome Interpreter::perform(const Step& step, std::uint32_t child)
     case ack:
     case nack:
     case reply:
-        // A handler's `on_error` also follows steps that come after the answer.
+        // Answer only once. A step after the `ack` can fail and run the handler's `on_error`, which
+        // would answer again.
         if (!std::exchange(has_answered_, true)) source_->answer(step);
         break;
     case pause:
@@ -385,7 +390,8 @@ Interpreter::Outcome Interpreter::run_statement(const Step& step, std::uint32_t 
     if (served->takes > 0s) System::sleep_for(std::min(served->takes, timeout));
     if (served->takes > timeout) {
         system_.record(message_, StatementTimedOut{});
-        // PostgreSQL finishes a statement whose client has gone, and commits it if it stands alone.
+        // PostgreSQL finishes a statement even after its client has timed out, and commits it
+        // unless it is part of an explicit transaction.
         if (!served->fails && !is_in_transaction_ && is_write(step))
             System::spawn([&system = system_, &step, parameters = parameters_of(step, child),
                            rest = served->takes - timeout] {
@@ -402,7 +408,7 @@ Interpreter::Outcome Interpreter::run_statement(const Step& step, std::uint32_t 
     const auto answer = send_statement(database(), step, parameters_of(step, child));
     if (const Result result = result_of(answer); result != Result::done) return {result};
     if (system_.backstage().annotated() != nullptr) {
-        // The story has no SQL, so its explanations have none either.
+        // Remove the SQL from the explanation, because the story's author wrote steps and not SQL.
         system_.last_remark(message_)->sentence.clear();
         if (is_write(step) && is_in_transaction_ && answer->affected > 0)
             note_result(step, "does not commit yet");
@@ -420,7 +426,8 @@ Interpreter::Outcome Interpreter::run_statement(const Step& step, std::uint32_t 
         system_.record(message_, Missing{});
         system_.remark(message_, [&] { return " in " + step.name + wanted_status(step); });
     }
-    // A cancellation that comes too early changes no row, so no other step would show it.
+    // Note the miss even without an `if_missing` branch. For example, a cancellation that comes too
+    // early changes no row, so the trace would not show it otherwise.
     if (system_.backstage().annotated() != nullptr)
         note_finding(missing_row_text(step),
                      system_.history.write_behind_miss(step, {message_, child}));
@@ -504,7 +511,8 @@ Result Interpreter::publish(const Step& step, std::uint32_t child) {
     const FailedSends::Counts before = system_.failed_sends.of(node, message_);
     if (shared_->publisher->publish(step, {message_, child}, key)) return Result::done;
     const FailedSends::Counts after = system_.failed_sends.of(node, message_);
-    // Kafka's producer sends in batches until its delivery timeout, which leaves the outcome open.
+    // A Kafka publish never counts as unsent. The producer retries in batches until its delivery
+    // timeout, so the outcome is unknown.
     const bool is_unsent = after.refused > before.refused && after.lost == before.lost &&
                            system_.design.broker.kind != BrokerKind::kafka;
     return is_unsent ? Result::refused : Result::no_answer;

@@ -12,7 +12,7 @@
 
 namespace redeliver::pipeline {
 
-/// What the threads of one process share. A crash destroys it.
+/// The state that the threads of one handler process share. A crash destroys it.
 struct SharedMemory {
     std::unique_ptr<Publisher> publisher;
     /// The rate limit allows the next message at this time.
@@ -22,17 +22,17 @@ struct SharedMemory {
     std::uint32_t stopped_threads = 0;
 };
 
-/// Runs the steps of a handler for one message after the other. Each thread has its own.
+/// Runs the steps of a handler, for one message at a time. Each thread has its own Interpreter.
 class Interpreter {
 public:
-    /// Where the message came from.
+    /// Where the message came from: a queue, a user's request or a polled table.
     class Source {
     public:
         virtual ~Source() = default;
         /// Carries out `ack`, `nack` or `reply`.
         virtual void answer(const Step& /*step*/) {}
         virtual void pause(Duration time) { System::sleep_for(time); }
-        /// See Consumer::attempt.
+        /// The number of this delivery attempt, from 1. 0 if it is unknown.
         virtual std::uint32_t attempt() { return 0; }
     };
 
@@ -42,52 +42,59 @@ public:
         no_answer,
         /// No connection was made, so nothing was sent.
         refused,
-        /// The work itself has failed.
+        /// The message itself is at fault: its `work` failed, or a publish rejected it as poison.
         bad_message
     };
 
     Interpreter(Pipeline& system, const Handler& handler, std::shared_ptr<SharedMemory> shared);
 
-    /// Returns the first failure, if there was one. No transaction is open afterwards.
+    /// Runs the handler's steps for one message, and returns the first failure or `done`. No
+    /// transaction is open afterwards.
     Result handle(Item item, Source& source);
-    /// The same for a polled row. If rows are locked, it does nothing while another poller has it.
+    /// Like `handle`, for a polled row. If the poll locks rows and another poller holds this one,
+    /// no step runs and the result is `failed`.
     Result handle_row(Item item, std::int64_t due, Source& source);
     DatabaseClient& database();
 
 private:
-    /// What a step found, for `if_exists` and `if_missing`.
+    /// The result of a step, and the branch (`if_exists` or `if_missing`) that it selected, if any.
     struct Outcome {
         Result result = Result::done;
         const std::optional<Steps>* branch = nullptr;
     };
 
-    /// Waits for the rate limit, and forgets the last message.
+    /// Resets the per-message state, and waits until the rate limit allows the next message.
     void start(Item item, Source& source);
 
-    /// `is_error_branch` says that a further failure only ends the steps.
+    /// Runs a list of steps. In an error branch (`is_error_branch`), a further failure does not run
+    /// the handler's error branches again.
     Result run(const Steps& steps, bool is_error_branch);
-    /// Null if neither the step nor the handler says what follows this failure.
+    /// The branch to run after this failure. Null if neither the step nor the handler has one.
     const Steps* branch_after(Result failure, const Step& step, bool is_error_branch);
-    /// Fires the faults that are pinned before and after it.
+    /// Runs one try of the step, and fires the faults that are pinned before and after it.
     Outcome execute(const Step& step);
     Outcome execute_with_tries(const Step& step);
     Outcome perform_for_children(const Step& step);
-    /// Carries out a sim::Fail.
+    /// Makes the step fail as an injected sim::Fail fault demands: with an error, or with no
+    /// answer.
     Result inject_failure(const Step& step, sim::Fail::With failure);
     /// `child` is 0 if the step is about the whole message.
     Outcome perform(const Step& step, std::uint32_t child);
     void remark_on_failure(const Step& step, const Steps* branch);
     void note_duplicate(const Step& step);
-    /// Notes what the step has found, if the trial is recorded. See Recording::Remark.
+    /// If the trial is recorded, notes what the step found, such as `finds no row`. See
+    /// Recording::Remark.
     void note_finding(std::string_view finding, sim::StepNumber depends_on = sim::no_step);
-    /// The same for a result that only explanations show: `sets the mark for message-1`.
+    /// If the trial is recorded, notes a result such as `sets the mark`. Unlike a finding, it
+    /// appears only in explanations and not in timelines.
     void note_result(const Step& step, std::string_view result);
     void remark_on_branch(const Step& step, const std::optional<Steps>& branch);
     /// The commit that last changed the message's row in a keyed table.
     sim::StepNumber last_update(const Step& step) const;
-    /// The commit that gave that row the values which a read has returned.
+    /// The commit that wrote the values in `row`, which a read of the message's keyed row returned.
     sim::StepNumber update_behind(const Step& step, const KeyedRow& row) const;
-    /// These two keep Recording::positions, if the trial is recorded.
+    /// These two functions record which line of the handler is running (Recording::positions), if
+    /// the trial is recorded.
     void note_line(std::size_t line);
     void note_end();
     Outcome run_statement(const Step& step, std::uint32_t child);
@@ -104,7 +111,7 @@ private:
     Pipeline& system_;
     const Handler& handler_;
     std::shared_ptr<SharedMemory> shared_;
-    // Each is opened at its first use.
+    // Each connection is opened on first use.
     std::optional<DatabaseClient> database_;
     std::optional<RedisClient> redis_;
     std::vector<std::optional<sim::ConnectionId>> services_;
@@ -112,7 +119,7 @@ private:
     MessageId message_ = MessageId::none;
     std::uint32_t child_ = 0;
     std::size_t line_ = 0;
-    /// What it has read for this message, by keyed table.
+    /// The keyed rows that the handler has read for the current message, by table index.
     std::map<std::size_t, KeyedRow> seen_;
     std::int64_t polled_due_ = 0;
     std::size_t works_done_ = 0;

@@ -1,4 +1,4 @@
-// A pipeline's queues as Kafka topics.
+// Implements a pipeline's queues as Kafka topics.
 
 #include <algorithm>
 #include <array>
@@ -32,7 +32,7 @@ kafka::ProducerConfig producer_config(const Broker& broker) {
     kafka::ProducerConfig config{.acks = acks[broker.acks],
                                  .delivery_timeout = broker.delivery_timeout,
                                  .metadata_max_age = broker.metadata_age};
-    // Kafka refuses a delivery timeout that has no room for one request.
+    // Kafka rejects a delivery timeout that is too short for one request.
     config.request_timeout = std::min(config.request_timeout, broker.delivery_timeout / 2);
     return config;
 }
@@ -132,7 +132,7 @@ public:
             for (const kafka::ConsumerRecord& record : records_) retry_later(record);
             return;
         }
-        // A commit cannot pass the dead letter without passing the records before it.
+        // Committing past the dead-lettered record also commits the earlier records of the batch.
         std::vector<std::size_t> handled(failed + 1);
         std::iota(handled.begin(), handled.end(), 0);
         ack(handled);
@@ -148,18 +148,20 @@ public:
         for (; first < records_.size(); ++first) rewind(records_[first]);
     }
 
-    /// It goes on polling, or the group would take it for dead.
+    /// Pauses the partitions but keeps polling, because the group removes a consumer that stops.
     void pause(Duration time) override {
         for (const Duration end = elapsed() + time; elapsed() < end;) {
             for (const TopicPartition partition : client_.assignment()) {
                 client_.pause(partition);
                 paused_until_[partition] = std::max(paused_until_[partition], end);
             }
-            // A rebalance brings partitions that are not paused yet.
+            // A rebalance can assign partitions that are not paused yet. Seek back to any records
+            // that they return.
             const auto early = client_.poll(std::min<Duration>(end - elapsed(), 1s));
             for (auto record = early.rbegin(); record != early.rend(); ++record)
                 client_.seek(record->partition, record->offset);
-            // It also moves the position of a partition back, so no later seek may pass that.
+            // A rebalance can also move a partition's position back. Mark the partition as rewound,
+            // so that a later seek does not skip these records.
             for (const kafka::ConsumerRecord& record : early) rewound_.push_back(record.partition);
         }
     }
@@ -185,8 +187,8 @@ private:
         paused_until_[record.partition] = elapsed() + queue_.retry_delay.value_or(0s);
     }
 
-    /// Kafka has no delay. The consumer of a retry topic pauses a partition until its next record
-    /// is due, so the later ones wait too.
+    /// Kafka has no delayed delivery. The consumer pauses a partition until its next record is due,
+    /// so the records behind that one wait too.
     void hold_back_early_records() {
         std::vector<kafka::ConsumerRecord> due;
         for (kafka::ConsumerRecord& record : records_) {
@@ -202,11 +204,13 @@ private:
             paused_until_[record.partition] = due_at;
         }
         records_ = std::move(due);
-        // A failure in this batch seeks to an earlier record.
+        // Allow another rewind: if a record of this batch fails, the consumer must seek to an
+        // earlier offset.
         rewound_.clear();
     }
 
-    /// Only the first record of a partition counts, because it is the earliest.
+    /// Seeks back to the record. Only the first call for a partition in each batch has an effect,
+    /// because its record is the earliest.
     void rewind(const kafka::ConsumerRecord& record) {
         if (std::ranges::count(rewound_, record.partition) > 0) return;
         rewound_.push_back(record.partition);
@@ -223,7 +227,7 @@ private:
     std::vector<kafka::ConsumerRecord> records_;
     std::vector<TopicPartition> rewound_;
     std::map<TopicPartition, Duration> paused_until_;
-    /// The offset that failed last in each partition, and how often.
+    /// For each partition, the offset that failed last and its number of failures.
     std::map<TopicPartition, std::pair<kafka::Offset, std::uint32_t>> failures_;
 };
 
@@ -269,7 +273,7 @@ public:
                                                dead_letter_owners);
     }
     void add_partitions(const Queue& queue, std::uint32_t total) override {
-        // INVALID_REQUEST means that it has so many already.
+        // INVALID_REQUEST means that the topic already has at least this many partitions.
         for (kafka::Error error{}; true; System::sleep_for(1s)) {
             error = cluster_.create_partitions(queue.name, static_cast<std::int32_t>(total));
             if (error == kafka::Error::none || error == kafka::Error::invalid_request) return;

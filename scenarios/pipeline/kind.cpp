@@ -1,3 +1,5 @@
+// Registers pipelines as a kind of system, and holds the example that `init pipeline` writes.
+
 #include "scenarios/pipeline/kind.h"
 
 #include <map>
@@ -71,7 +73,8 @@ constexpr std::string_view starter_members = R"(  "story": "Our pipeline as it i
   "seeds": 50
 )";
 
-/// A pipeline counts repeated work itself, because a second delivery may be to another group.
+/// Wraps a StrainMeter and clears its count of redeliveries. A second delivery may just go to
+/// another consumer group, so a pipeline counts repeated work itself.
 class PipelineMeter final : public properties::StrainMeter {
 public:
     explicit PipelineMeter(std::unique_ptr<StrainMeter> meter) : meter_(std::move(meter)) {}
@@ -89,8 +92,8 @@ private:
     std::unique_ptr<StrainMeter> meter_;
 };
 
-/// The promises, nodes and settings of a pipeline depend on its design. So each design is a kind of
-/// system of its own, and stays until the program ends.
+/// The promises, nodes and settings of a pipeline depend on its design. So each distinct design
+/// gets its own SystemKind, which is cached until the program ends.
 class PipelineKind final : public own::OwnKind {
 public:
     explicit PipelineKind(const std::shared_ptr<const Design>& design)

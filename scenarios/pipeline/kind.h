@@ -4,7 +4,8 @@
 
 namespace redeliver::pipeline {
 
-/// The pipeline that `init pipeline` writes. A story's own design takes its place when it is read.
+/// The system kind `pipeline`, with the example design that `init pipeline` writes. Reading a story
+/// replaces it with a kind for the story's own design.
 const scenarios::SystemKind& kind();
 
 }  // namespace redeliver::pipeline

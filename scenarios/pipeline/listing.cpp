@@ -15,7 +15,7 @@ namespace {
 
 using LineKind = model::HandlerLine::Kind;
 
-/// `200ms`, or `from 1s to 10s` for a distribution.
+/// Formats a JSON value without punctuation: `200ms`, or `from 1s to 10s` for a distribution.
 std::string plain_text(const json::Value& value) {
     std::string text = value.children.empty() ? value.text : "";
     for (const json::Value& member : value.children)
@@ -24,7 +24,7 @@ std::string plain_text(const json::Value& value) {
     return text;
 }
 
-/// All that the story writes into a step, apart from its words and its branches.
+/// The step's options as text, such as `key: message`. Leaves out its verb, target and branches.
 std::string options_of(const Step& step, const json::Value& written) {
     const std::string words = words_of(step);
     const std::string verb = words.substr(0, words.find(' '));
@@ -48,11 +48,11 @@ std::string trigger_text(const Design& design, const Handler& handler) {
         poll.older_than == Duration{} ? "" : " older than " + json::duration_text(poll.older_than));
 }
 
-/// Whether the step makes an effect without which the promise breaks.
+/// Whether the step produces an effect that the promise requires.
 bool is_needed(const Step& step, const Promise& promise, const Design& design) {
     using enum Promise::Kind;
     const bool is_relation = promise.kind == only_if || promise.kind == only_after;
-    // A compensation can keep these two promises as well.
+    // A step that undoes the effect can also satisfy `only_if` and `never_with`.
     const bool undoes = step.verb == Verb::call
                             ? design.services[step.target].undoes == promise.effect.name
                             : step.undoes && step.name == promise.effect.name;
@@ -97,7 +97,7 @@ private:
         add_steps(steps, owner.find(key), path + '.' + key, depth + 1);
     }
 
-    /// `list` is null for the default handler of requests, which the story does not write.
+    /// `list` is null for the default request handler, which is not in the story.
     void add_steps(Steps& steps, const json::Value* list, const std::string& list_path,
                    std::uint32_t depth) {
         for (std::size_t at = 0; at < steps.size(); ++at) {
@@ -126,7 +126,7 @@ private:
 }  // namespace
 
 void add_listing(Design& design) {
-    // Messages start at the handler of requests, so it comes first.
+    // List the request handler first, because messages start there.
     for (const bool serves : {true, false})
         for (Handler& handler : design.handlers)
             if ((handler.trigger == Trigger::request) == serves)

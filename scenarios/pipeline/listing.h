@@ -4,7 +4,8 @@
 
 namespace redeliver::pipeline {
 
-/// Fills Design::lines, which pages show beside a trial, and gives each handler and step its line.
+/// Fills Design::lines with a listing of the handlers, which web pages show beside a trial. Stores
+/// the line's index in each handler and step.
 void add_listing(Design& design);
 
 }  // namespace redeliver::pipeline

@@ -1,4 +1,5 @@
-// The steps `mark` and `unmark`.
+// The steps `mark` and `unmark`, which set and delete a Redis key. Designs use such a mark as a
+// lock or to filter duplicates.
 
 #include <fmt/format.h>
 
@@ -8,7 +9,8 @@ namespace redeliver::pipeline {
 
 namespace {
 
-/// True if the step has set or deleted the key.
+/// Sends the Redis command for a `mark` or `unmark`. The result is true if it set or deleted the
+/// key.
 Outcome<bool> send_mark(RedisClient& redis, const Step& step, const std::string& key,
                         const std::string& owner) {
     using enum RedisClient::Unlock;
@@ -28,7 +30,8 @@ Interpreter::Outcome Interpreter::run_mark(const Step& step, std::uint32_t child
     const std::string key =
         step.name + ':' +
         (step.is_for_session ? fmt::format("session-{}", system_.key_of(message_)) : owner);
-    // Another handler can set the mark again before the reply to this request is back.
+    // Forget the mark before sending `unmark`, because another handler can set it again before the
+    // reply arrives.
     auto released = system_.held_marks.extract(step.verb == Verb::unmark ? key : "");
     const auto answer = send_mark(*redis_, step, key, owner);
     if (!answer.arrived()) return {answer.refused() ? Result::refused : Result::no_answer};

@@ -12,7 +12,7 @@ namespace {
 
 using Names = std::vector<std::string_view>;
 
-/// Empty if the word is known.
+/// Returns `mistake` followed by the word and the closest known word. Empty if the word is known.
 std::string unless_known(const std::string& word, const Names& known, const std::string& mistake) {
     if (std::ranges::count(known, word) > 0) return {};
     const std::string_view nearest = scenarios::json::nearest(word, known);

@@ -4,16 +4,18 @@
 
 #include "scenarios/pipeline/design.h"
 
-/// Slips that a design shows without any trial. They are no errors, so that stored stories open.
+/// Mistakes that can be found in a design without running a trial. They do not count as errors, so
+/// that existing stories still load.
 namespace redeliver::pipeline {
 
-/// Why no message can come to the handler. Empty if one may.
+/// Explains why no message can ever reach the handler. Empty if one can.
 std::string why_never_triggered(const Design& design, const Handler& handler);
-/// Why the step can never find its status or its mark. Empty if it may.
+/// Explains why the step can never find the status or mark that it looks for. Empty if it can.
 std::string why_never_matched(const Design& design, const Step& step);
 /// Adds a warning for each dead-letter queue to which no message can go.
 void warn_of_idle_dead_letter_queues(Design& design);
-/// Adds a warning for each race on a keyed row that the model of the broker cannot show.
+/// Adds a warning for each handler whose races on shared rows or locks the simulated broker cannot
+/// reproduce. Only RocketMQ has this limit.
 void warn_of_hidden_races(Design& design);
 
 }  // namespace redeliver::pipeline

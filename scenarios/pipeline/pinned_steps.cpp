@@ -8,7 +8,8 @@ namespace redeliver::pipeline {
 
 namespace {
 
-/// Empty unless the step always sends a request about its message.
+/// The name of the request that the step sends, such as `XACK`. Empty unless the step always sends
+/// a request about its message.
 std::string request_of(const Step& step, BrokerKind broker) {
     // In the order of BrokerKind.
     constexpr std::array publishes = {"XADD",        "Produce",     "basic.publish",
@@ -32,7 +33,7 @@ std::string request_of(const Step& step, BrokerKind broker) {
     }
 }
 
-/// The attempts that a repeated failure lasts for in this handler.
+/// For how many attempts a repeating injected failure lasts in this handler.
 std::uint32_t attempts_in(const Design& design, const Handler& handler) {
     constexpr std::uint32_t without_a_limit = 3;
     std::uint32_t limit = 0;
@@ -43,14 +44,16 @@ std::uint32_t attempts_in(const Design& design, const Handler& handler) {
     return limit == 0 ? without_a_limit : limit;
 }
 
-/// With `{"work": "5ms", "on_error": ["publish dead", "ack"]}`, one failure is all that the design
-/// allows: it stands for an invalid message, which deserves its dead letter.
+/// Whether the step validates its message, as in `{"work": "5ms", "on_error": ["publish dead",
+/// "ack"]}`. The design never retries such a step. So an injected failure represents an invalid
+/// message, which is rightly dead-lettered.
 bool is_validation(const Step& step) {
     return step.verb == Verb::work && step.tries == 1 && step.errors.on_error &&
            std::ranges::count(*step.errors.on_error, Verb::nack, &Step::verb) == 0;
 }
 
-/// `update orders` to `failed` is not the step that sets `paid`, and must not fail with it.
+/// Whether two steps are copies of each other. The status is compared too: a failure of the update
+/// to `paid` must not spread to the update to `failed`.
 bool does_the_same(const Step& one, const Step& other) {
     return one.verb == other.verb && one.name == other.name && one.status == other.status &&
            one.add == other.add && one.time.mean() == other.time.mean();
@@ -136,7 +139,8 @@ bool PinnedSteps::Repeated::covers(const Execution& execution) const {
     if (execution.item != first.item) return false;
     if (&execution.step == &first.step) return true;
     // The failure follows the message into a retry queue, whose handler has a copy of the step.
-    // Two commits look alike but are no copies: the second may only record the failure.
+    // `begin` and `commit` are exempt. All commits look alike, but a later one may only store that
+    // the message failed.
     const Verb verb = first.step.verb;
     return fault.repeat == sim::Fail::Repeat::each_attempt && verb != Verb::begin &&
            verb != Verb::commit && does_the_same(execution.step, first.step);

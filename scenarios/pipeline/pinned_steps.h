@@ -11,12 +11,14 @@
 
 namespace redeliver::pipeline {
 
+/// Lists every step of every handler, so that a story can pin a fault to it.
 std::vector<scenarios::HandlerStep> steps_to_pin(const Design& design);
 
-/// `work`, `BEGIN`, `DeleteMessage`. Empty if the step does not always perform the same one.
+/// The name of the operation that the step performs, such as `work`, `BEGIN` or `DeleteMessage`.
+/// Empty if the step does not always perform the same operation.
 std::string performed_operation(const Step& step, BrokerKind broker);
 
-/// Fires the faults that a plan pins before or after the steps of handlers.
+/// Fires the faults that a trial's plan pins (schedules) just before or after a handler's step.
 class PinnedSteps {
 public:
     /// One execution of a step.
@@ -24,36 +26,38 @@ public:
         const Handler& handler;
         const Step& step;
         Item item;
-        /// `before` sets it if a fault is pinned to the step.
+        /// The injection point. `before` sets it if a fault is pinned to the step.
         std::optional<sim::Address> address = {};
     };
-    /// How the step has to fail, if it has to.
+    /// The failure to inject into the step, or nullopt if the step runs normally.
     using Failure = std::optional<sim::Fail::With>;
 
     PinnedSteps(const Design& design, own::Backstage& backstage)
         : design_(design), backstage_(backstage) {}
 
-    /// Gives each such step an operation in the world. Call it after all servers have theirs.
+    /// Finds the steps that have a pinned fault, and registers an operation for each in the world.
+    /// Call it after all servers have registered their operations.
     void find();
 
-    /// True in most trials, which need not call `before` and `after`.
+    /// True if no fault is pinned to a step and the trial is not recorded, as in most trials.
+    /// `before` and `after` can then be skipped.
     bool is_idle() const { return steps_.empty() && backstage_.annotated() == nullptr; }
-    // Both are for the process that runs the step.
+    // Call `before` and `after` from the process that runs the step.
     Failure before(Execution& execution);
     Failure after(const Execution& execution) { return fire(execution, sim::Point::after_apply); }
 
 private:
     struct Pinned {
         sim::OperationKind operation = 0;
-        /// What the step sends, which a fault can drop.
+        /// The request that the step sends, which a fault can drop.
         std::optional<sim::OperationKind> request = {};
     };
-    /// A failure that has fired, and goes on.
+    /// An injected failure that has fired, and that repeats on later tries or attempts.
     struct Repeated {
         sim::Fail fault;
         sim::Point point;
         Execution first;
-        std::map<std::string_view, std::uint32_t> failures = {};  ///< By handler.
+        std::map<std::string_view, std::uint32_t> failures = {};  ///< Counts by handler name.
 
         bool covers(const Execution& execution) const;
     };
@@ -65,7 +69,7 @@ private:
     own::Backstage& backstage_;
     std::map<const Step*, Pinned> steps_;
     std::vector<Repeated> repeated_;
-    /// By operation and message. It stays empty unless the trial is recorded.
+    /// How often each step has run, by operation and message. Filled only if the trial is recorded.
     std::map<std::pair<std::string, MessageId>, std::uint32_t> occurrences_;
 };
 

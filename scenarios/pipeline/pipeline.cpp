@@ -1,4 +1,4 @@
-// The servers, the users and the promises of a pipeline.
+// Sets up the servers, the users and the promises of a pipeline for one trial.
 
 #include "scenarios/pipeline/pipeline.h"
 
@@ -42,13 +42,15 @@ struct KeyKnown {
         "{who} knows the idempotency key of {message}, and does nothing";
 };
 
-/// Each has a stack. Further requests wait for one of them.
+/// Limits on concurrent users, and on concurrent calls per service, because each needs its own
+/// stack. Further requests wait.
 constexpr std::uint32_t most_users = 2000;
 constexpr std::uint32_t most_calls = 2000;
-/// Each attempt that fails can leave a lock behind, and an injected failure lasts for several.
+/// How many lock expiries a trial waits for. Each failed attempt can leave a lock behind, and an
+/// injected failure lasts for several attempts.
 constexpr int most_abandoned_locks = 6;
 
-/// The kind of event that stands for the effects of a table or a service.
+/// The event kind that represents a row in the named table, or a call to the named service.
 const own::EventKind& effect_of(const std::string& name) {
     static std::mutex mutex;
     static std::map<std::string, own::EventKind> kinds;
@@ -66,7 +68,8 @@ const own::EventKind& effect_of(const std::string& name) {
 
 std::uint64_t bit_of(std::size_t piece) { return std::uint64_t{1} << (piece % 64); }
 
-/// On Redis, a delayed message waits in a sorted set, which is no backlog of any stream.
+/// The longest publish delay on Redis, or zero on other brokers. A delayed message waits in a
+/// sorted set, so it does not show up in any stream's backlog.
 Duration longest_redis_delay(const Design& design) {
     Duration longest{};
     for (const Queue& queue : design.queues)
@@ -85,7 +88,8 @@ bool has_final_queue(const Design& design) {
     return std::ranges::any_of(design.queues, &Queue::is_final);
 }
 
-/// Whether every message gets to this handler, or only one that has failed.
+/// Whether the handler is on the normal path of messages. False if only a branch or dead-lettering
+/// feeds its queue.
 bool gets_all_messages(const Design& design, const Handler& handler) {
     return handler.trigger != Trigger::queue ||
            std::ranges::any_of(design.handlers, [&](const Handler& sender) {
@@ -124,7 +128,8 @@ std::uint64_t& Pipeline::pieces_of(const Handler& handler, Item item) {
 }
 
 void Pipeline::note_work(const Handler& handler, std::size_t piece, Item item) {
-    // The work on a killer fails too, but never returns.
+    // Ignore killer messages, which crash their worker. Their work fails too, but never gets to
+    // call note_failed_work, so it would count as repeated work.
     const auto* const special = backstage().arrivals().special(item.message);
     if (special != nullptr && special->content == model::Content::killer) return;
     std::uint64_t& pieces = pieces_of(handler, item);
@@ -147,7 +152,8 @@ void Pipeline::add_stores() {
     for (const Handler& handler : design.handlers)
         for_each_step(handler,
                       [&](const Step& step) { has_transactions |= step.verb == Verb::begin; });
-    // No design runs out of connections: `capacity` is how a story limits the database.
+    // The connection limit is high enough never to be reached. A story limits the database with
+    // `capacity` instead.
     constexpr int connections = 100'000;
     if (design.tables.empty() && !has_transactions) return;
     database = std::make_unique<Database>(
@@ -263,7 +269,8 @@ void Pipeline::add_promises() {
         });
         if (promise.kind == Promise::Kind::in_order) turns_.emplace();
     }
-    // A dead letter satisfies the other promises, so it must not hide a healthy message.
+    // A dead letter satisfies the other promises, so also check that no healthy message was
+    // dead-lettered.
     if (has_consumer(design) || has_final_queue(design))
         backstage().add_promise({.wants = own::PromiseTerms::Wants::deserved_dead_letters,
                                  .is_excused = [this](MessageId message) {
@@ -272,7 +279,8 @@ void Pipeline::add_promises() {
 }
 
 void Pipeline::declare_times() {
-    // Without a limit in the design, a message that gets this many attempts is retried without end.
+    // A message that exceeds the attempt limit counts as retried forever. The limit starts at 30,
+    // and the design's own limits are added to it.
     std::uint32_t attempts = 30;
     std::uint32_t children = 1;
     Duration wait = transport ? transport->longest_wait() : 0s;
@@ -304,7 +312,8 @@ void Pipeline::declare_times() {
             longest +=
                 step.time.longest() + step.timeout + (step.verb == Verb::pause ? step.after : 0s);
             if (step.tries > 1) longest += longest_backoff(step);
-            // The messages that wait for the lock of a crashed process are not retried without end.
+            // Allow time for abandoned locks to expire. A message that waits for the lock of a
+            // crashed process must not count as retried forever.
             if (is_session_lock(handler, step) ||
                 (step.is_for_session && step.if_exists &&
                  std::ranges::any_of(*step.if_exists, tries_again)))
@@ -315,7 +324,8 @@ void Pipeline::declare_times() {
         if (handler.trigger == Trigger::rows)
             poll = std::max(poll, handler.poll.every + handler.poll.older_than);
     }
-    // No broker knows of a row that is due later, so a trial waits for it in any case.
+    // A row that is due later is not in any broker's backlog. Declare the poll as a timer, so that
+    // the trial waits for such a row.
     if (poll > 0s && backstage().is_declaring()) setting("poll", poll + delay);
     if (const Duration longest = longest_redis_delay(design);
         longest > 0s && backstage().is_declaring())
@@ -330,7 +340,7 @@ void Pipeline::declare_times() {
 }
 
 void Pipeline::declare_capacity() {
-    // Operations change the capacity during the trial.
+    // Operations such as scaling change the capacity during a trial, so no single value applies.
     if (!design.operations.empty()) return;
     std::optional<scenarios::Capacity> least;
     const auto consider = [&](std::uint64_t at_a_time, Duration time, std::string raise) {
@@ -363,7 +373,8 @@ void Pipeline::declare_capacity() {
     if (least) backstage().declare_capacity(*least);
 }
 
-/// Users do not wait for each other. If order is promised, each waits for its own last reply.
+/// Starts a user who sends the message. Users run concurrently. If the design promises `in_order`,
+/// a message waits until the previous one with its key has been answered.
 void Pipeline::send(const Arrival& arrival) {
     if (arrivals_.get(arrival.id).key == 0)
         arrivals_[arrival.id] = {arrival.key, versions_ ? ++(*versions_)[arrival.key] : 0,
@@ -376,7 +387,8 @@ void Pipeline::send(const Arrival& arrival) {
     }
     ++active_users_;
     spawn([this, message = arrival.id, key = arrival.key] {
-        // A pinned fault can crash the users' node, which unwinds this stack.
+        // Decrement `active_users_` in a destructor, because a pinned fault can crash the users'
+        // node and unwind this stack.
         const std::unique_ptr<std::uint32_t, void (*)(std::uint32_t*)> leave(
             &active_users_, [](std::uint32_t* count) { --*count; });
         if (!turns_) run_user(message);
@@ -400,7 +412,8 @@ void Pipeline::run_user(MessageId message) {
         if (answer == Answer::ok) {
             accepted_.add();
             record(message, Accepted{});
-            // Without a consumer, no delivery would put dead_letters_are_deserved to the test.
+            // Without a consumer there are no deliveries, so dead_letters_are_deserved would count
+            // as untested. Report the accepted message as delivered.
             if (dead_letters_ && !has_consumer(design) && has_final_queue(design))
                 backstage().promises().on_broker(
                     model::Meaning::delivered, {world().recorder().last(), world().now(), message});

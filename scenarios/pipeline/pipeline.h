@@ -22,15 +22,15 @@
 
 namespace redeliver::pipeline {
 
-/// One trial of a design. Its members survive crashes, so they hold only what lies outside the
-/// handlers: the servers, and what users and services know.
+/// One trial of a design. Its members survive crashes, so they hold only state that lives outside
+/// the handlers' processes: the servers, and what users and services know.
 class Pipeline final : public System {
 public:
     struct RunningService {
         ServerLoad load;
         sim::OperationKind operation = 0;
         const own::EventKind& effect;
-        /// When it has carried out each idempotency key of each message.
+        /// When the service last executed a call, by message and idempotency key.
         std::map<std::pair<Item, std::uint64_t>, Duration> keys = {};
         std::unique_ptr<Endpoint> endpoint = {};
     };
@@ -38,17 +38,17 @@ public:
     /// The design must outlive the trial.
     explicit Pipeline(const Design& of);
 
-    /// The time since the trial began, by no node's clock.
+    /// The true time since the trial began, unaffected by any node's clock skew.
     Duration elapsed() { return world().now().time_since_epoch(); }
     std::uint32_t key_of(MessageId message) const { return arrivals_.get(message).key; }
     Duration arrival_of(MessageId message) const { return arrivals_.get(message).at; }
-    /// The place of the message among those of its session, from 1.
+    /// The message's sequence number within its session, from 1.
     std::uint32_t version_of(MessageId message) const { return arrivals_.get(message).version; }
-    /// An idempotency key that nobody has used. The key 1 stands for a message's own.
+    /// Returns a new, unused idempotency key. Key 1 is reserved for `"key": "message"`.
     std::uint64_t fresh_key() { return ++last_key_; }
 
-    /// Adds to the sentence of the last step about the message. `text` is called only if the trial
-    /// is recorded.
+    /// Appends text to the description of the last recorded step about the message. `text` is
+    /// called only if the trial is recorded.
     template <class Text>
     void remark(MessageId message, const Text& text) {
         model::Recording::Remark* const added = last_remark(message);
@@ -65,7 +65,8 @@ public:
     void cover(PointIndex point) {
         if (point) backstage().covered()[*point] = 1;
     }
-    /// Call these around each piece of work. Handlers of one group share their pieces.
+    /// These two detect repeated work. Call `note_work` before each piece of work, and
+    /// `note_failed_work` if it fails. Handlers of one consumer group share the same record.
     void note_work(const Handler& handler, std::size_t piece, Item item);
     void note_failed_work(const Handler& handler, std::size_t piece, Item item);
 
@@ -73,8 +74,8 @@ public:
     PinnedSteps pinned_steps{design, backstage()};
     FailedSends failed_sends{world()};
     History history{design, backstage()};
-    /// By key, the reply that told a handler that it has set the mark. It stays empty unless the
-    /// trial is recorded.
+    /// For each mark that is set, by Redis key: the trace step in which the handler got the reply
+    /// to its `mark`. Filled only if the trial is recorded.
     std::map<std::string, sim::StepNumber> held_marks;
     // Only the servers that the design needs exist.
     std::unique_ptr<Redis> redis;
@@ -103,7 +104,8 @@ private:
     void remark_on_call(const Service& service, const Request& request, bool has_key_expired);
     void add_handler(std::size_t index);
     void add_promises();
-    /// Tells the referee and the fault planner how long the design can wait.
+    /// Declares the design's longest waits and its attempt limit. They determine how long a trial
+    /// waits before it counts as stuck, and how faults are timed.
     void declare_times();
     void declare_capacity();
 
@@ -112,22 +114,23 @@ private:
     void run_user(MessageId message);
 
     std::vector<std::unique_ptr<Endpoint>> apis_;
-    /// The idle connections of the users to each of them.
+    /// The users' idle connections to each endpoint in `apis_`.
     std::vector<std::vector<sim::ConnectionId>> api_connections_;
     sim::OperationKind request_ = world().operation("request");
     properties::MessageTable<Arrived> arrivals_;
-    /// The last version of each session, if the design has keyed tables.
+    /// The last sequence number given out in each session. Set only if the design has keyed tables.
     std::optional<std::map<std::uint32_t, std::uint32_t>> versions_;
     std::uint32_t active_users_ = 0;
     own::WaitingLine user_finished_;
-    /// If order is promised, the messages of each key that wait for an earlier one's reply.
+    /// Set only if the design promises `in_order`. Queues the messages of each key, so that each is
+    /// sent only after the previous one has its reply.
     std::optional<std::map<std::uint32_t, std::deque<MessageId>>> turns_;
     std::optional<DeadLetters> dead_letters_;
     struct Work {
-        /// A bit for each piece that was started and has not failed.
+        /// A bit mask of the pieces of work that were started and have not failed.
         std::uint64_t pieces = 0;
     };
-    /// By group, or by handler if it has none, and by child.
+    /// The work done on each message, keyed by consumer group (or handler name) and child number.
     std::map<std::pair<std::string_view, std::uint32_t>, properties::MessageTable<Work>> work_;
     std::set<MessageId> worked_twice_;
     /// The calls that each service has carried out. It stays empty unless the trial is recorded.
@@ -137,7 +140,8 @@ private:
     const Counter not_accepted_ = total("not_accepted");
 };
 
-// The processes of the handlers. `number` counts from 1.
+// These two start a process of a handler: `make_api` for the request handler, and `run_handler` for
+// the others. `number` is the process's number, from 1.
 std::unique_ptr<Endpoint> make_api(Pipeline& system, const Handler& handler, std::uint32_t number);
 void run_handler(Pipeline& system, std::size_t index, std::uint32_t number);
 

@@ -10,7 +10,8 @@
 
 namespace redeliver::pipeline {
 
-/// Gives each publish a client to itself, because these clients serve one request at a time.
+/// A publisher with a pool of clients. Each publish borrows a client for itself, because a client
+/// serves only one request at a time.
 template <class Client>
 class PooledPublisher final : public Publisher {
 public:
@@ -38,7 +39,7 @@ private:
     const Design& design_;
     Connect connect_;
     Send send_;
-    std::map<std::size_t, std::vector<std::unique_ptr<Client>>> idle_;  // By queue.
+    std::map<std::size_t, std::vector<std::unique_ptr<Client>>> idle_;  // Idle clients by queue.
 };
 
 }  // namespace redeliver::pipeline

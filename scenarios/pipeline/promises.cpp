@@ -1,4 +1,5 @@
-// Chooses the fold, the events and the sentence of each promise.
+// Creates the checker for each promise, and chooses the events that it counts and the sentence that
+// describes it.
 
 #include "scenarios/pipeline/promises.h"
 
@@ -25,8 +26,8 @@ using own::with_article;
 
 constexpr std::uint64_t whole_share = 1'000'000;
 
-/// The messages that arrive long enough after the trouble have their effect in time. One that the
-/// system turns down counts against it.
+/// Checks the promise `recovers_within`: messages that arrive long enough after the last fault or
+/// overload must have their effect within the latency limit. A rejected message counts as a miss.
 class Recovers final : public properties::Completion, private sim::StepSink {
 public:
     Recovers(const Promise& promise, own::Backstage& backstage, std::string noun)
@@ -102,7 +103,8 @@ std::string end_sentence(const Promise& promise, const Design& design) {
     }
 }
 
-/// The promises of redeliver::System, for the rows or calls of whole messages.
+/// Translates the promise into one of the standard promises of redeliver::System, which count the
+/// rows or calls of whole messages.
 own::PromiseTerms terms_of(const Promise& promise, const Design& design) {
     using Wants = own::PromiseTerms::Wants;
     return {.wants = promise.kind == at_most_once    ? Wants::at_most_one

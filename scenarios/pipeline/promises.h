@@ -9,16 +9,17 @@
 
 namespace redeliver::pipeline {
 
-/// What the promises of a trial look at. All of it must outlive them.
+/// The data that the promises of a trial check. Everything it refers to must outlive the promises.
 struct Evidence {
     const Design& design;
     own::Backstage& backstage;
     const History& history;
-    /// The place of a message among those of its session, from 1.
+    /// Returns a message's sequence number within its session, from 1.
     std::function<std::uint32_t(MessageId)> version_of;
 };
 
-/// Adds the promise to the book of the trial. `is_excused` is as in own::PromiseTerms.
+/// Adds the promise to the trial's PromiseBook. `is_excused` says whether a message may lack the
+/// effect because it was dead-lettered.
 void add_promise(const Promise& promise, const Evidence& evidence,
                  std::function<bool(MessageId)> is_excused);
 

@@ -1,4 +1,4 @@
-// Reads everything of a pipeline but its steps and its promises.
+// Reads a pipeline's design from JSON, except for its steps and its promises.
 
 #include <fmt/format.h>
 
@@ -26,7 +26,7 @@ using Kind = json::Value::Kind;
 using Role = Section::Role;
 
 constexpr std::uint32_t most_instances = 500;
-/// Each has a stack.
+/// The limit on the threads of all handlers together, because each thread needs its own stack.
 constexpr std::uint64_t most_threads = 10'000;
 
 bool is_one_of(BrokerKind broker, std::initializer_list<BrokerKind> some) {
@@ -38,7 +38,7 @@ json::Value member(std::string key, json::Value value) {
     return value;
 }
 
-/// `"broker": "sqs"` as `{"kind": "sqs"}`, so that `--set` can add to it.
+/// Expands `"broker": "sqs"` to `{"kind": "sqs"}`, so that `--set` can add keys to it.
 json::Value broker_object(const json::Value& broker) {
     if (broker.kind != Kind::text) return broker;
     return {.kind = Kind::object,
@@ -267,7 +267,7 @@ void read_queues(Section& in, Design& design) {
                 inner.reject("dead", "found the queue itself; name another one");
         });
     });
-    // A queue that is named under `dead` needs no entry.
+    // Create each queue that is named under `dead` but has no entry of its own in `queues`.
     const std::size_t written = all.size();
     for (std::size_t each = 0; each < written; ++each) {
         const Queue source = all[each];
@@ -278,7 +278,8 @@ void read_queues(Section& in, Design& design) {
             });
         Queue& dead = *find_named(all, source.dead);
         dead.is_dead_letter_queue = true;
-        // SQS wants the same type of queue, and RocketMQ gives dead letters a single one.
+        // On SQS, a dead-letter queue must have the same type (FIFO or standard) as its source. On
+        // RocketMQ, a dead-letter topic has one partition.
         if (broker == sqs) dead.is_ordered = source.is_ordered;
         if (broker == rocketmq) dead.partitions = 1;
     }
@@ -380,7 +381,7 @@ void read_handlers(Section& in, Design& design) {
     if (!has_api()) add_default_api(in, design);
 }
 
-/// What only the whole design shows.
+/// Runs the checks that need the whole design, such as whether every queue has a publisher.
 void check_whole(Section& in, const Design& design) {
     std::vector<bool> is_published(design.queues.size());
     std::uint64_t threads = 0;
@@ -422,7 +423,8 @@ Design read_design(json::Reader& system) {
         if (const json::Value* const value = system.take(key))
             design.written.children.push_back(value->key == "broker" ? broker_object(*value)
                                                                      : *value);
-    // A misspelt section explains more than what is missing because of it.
+    // Report unknown keys first. A misspelled section is a more useful error than the missing
+    // values that it causes.
     system.finish();
     Section in(system, design, "");
     if (const json::Value* const broker = design.written.find("broker"))
@@ -440,7 +442,8 @@ Design read_design(json::Reader& system) {
     read_handlers(in, design);
     read_operations(in, design);
     check_whole(in, design);
-    // Only now is it known whether a step uses the inbox, which is a table too.
+    // Without tables, asynchronous replication is not a mistake. This is known only after the steps
+    // are read, because a step can add the inbox table.
     for (scenarios::Setting& setting : design.settings)
         if (design.tables.empty() && setting.path == "database.replication")
             setting.mistakes.clear();

@@ -17,7 +17,8 @@ using namespace std::chrono_literals;
 using enum Promise::Kind;
 using Kind = json::Value::Kind;
 
-// Together, these two are in the order of Promise::Kind.
+// `words` are the promises written as a string, and `keys` those written as an object. `words`
+// followed by `keys` must match the order of Promise::Kind.
 constexpr auto words = std::to_array<std::string_view>(
     {"at_most_once", "at_least_once", "exactly_once", "in_order", "newest_wins", "never_negative"});
 constexpr auto keys = std::to_array<std::string_view>(
@@ -30,7 +31,8 @@ void check_effect(Section& in, std::string_view key, const std::string& name,
     index_named(in, key, name, all, "table or service");
 }
 
-/// A misspelt status would make a promise hold or break for no reason.
+/// Rejects a status that no step sets. A misspelled status would make a promise pass or fail for
+/// the wrong reason.
 void check_status(Section& in, std::string_view key, const Design& design, const std::string& name,
                   const std::string& status) {
     const Table* const table = find_named(design.tables, name);
@@ -101,7 +103,7 @@ void read_object(Section& in, const Design& design, Promise& promise) {
     }
 }
 
-/// Why the promise cannot be made of its table or service. Empty if it can.
+/// Explains why the promise does not apply to its table or service. Empty if it does apply.
 std::string_view objection_to(const Promise& promise, const Design& design) {
     const Table* const table = find_named(design.tables, promise.effect.name);
     const Promise::Kind kind = promise.kind;
@@ -116,7 +118,8 @@ std::string_view objection_to(const Promise& promise, const Design& design) {
     return {};
 }
 
-/// A later promise of the same kind also has the other effect in its name.
+/// Builds a name such as `card_only_if`. If an earlier promise has that name, the other effect and
+/// then the statuses are appended until it is unique.
 std::string name_of(const Promise& promise, const Design& design) {
     const auto index = static_cast<std::size_t>(promise.kind);
     const std::string_view ending = promise.kind == adds       ? "counter_is_right"

@@ -1,4 +1,5 @@
-// Reads lists of steps, and rejects a step that cannot work where it stands.
+// Reads lists of steps, and rejects a step that is invalid in its position, such as `commit`
+// without `begin`.
 
 #include <fmt/format.h>
 
@@ -17,16 +18,17 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// In the order of Verb.
+/// The name of each step in a story, in the order of the enum Verb.
 constexpr auto verbs = std::to_array<std::string_view>(
     {"work", "begin", "commit", "rollback", "read", "insert", "update", "delete", "mark", "unmark",
      "call", "publish", "ack", "nack", "reply", "pause", "write", "join"});
 constexpr std::size_t most_steps = 50;
 constexpr std::uint32_t most_children = 100;
 
-/// What the earlier steps have done on the way to a step.
+/// The state that the earlier steps of a handler leave behind, used to validate the next step.
 struct Path {
-    /// A failure rolls a transaction back, so its branch may say `rollback`, but not `commit`.
+    /// `failed` means that a failure has rolled the transaction back, so the error branch may have
+    /// `rollback` but not `commit`. `of_poll` is the transaction of a poll that locks its rows.
     enum class Transaction : std::uint8_t { none, open, failed, of_poll };
     Transaction transaction = Transaction::none;
     bool has_answered = false;
@@ -45,7 +47,8 @@ class StepReader {
 public:
     StepReader(Design& design, const Handler& handler) : design_(design), handler_(handler) {}
 
-    /// Nothing if the key is absent. `path` becomes the state after the last step.
+    /// Reads the list of steps at `key`, or returns nullopt if the key is absent. Updates `path` to
+    /// the state after the last step.
     std::optional<Steps> list(Section& in, std::string_view key, Path& path) {
         const json::Value* const found = in.take(key);
         if (found == nullptr) return {};

@@ -14,19 +14,22 @@ Design read_design(json::Reader& system);
 /// inbox table to the design if a step uses it.
 void read_steps(Section& in, Design& design, Handler& handler);
 
-/// Gives each `unmark` the key of its `mark`, once all handlers are read.
+/// Makes each `unmark` use the same Redis key as its `mark`: per message or per session. Call it
+/// after all handlers are read.
 void match_marks(Section& in, Design& design);
 
-/// The index of a table, which is added if it is the inbox.
+/// Returns the index of the named table. The inbox table is added to the design on first use.
 std::size_t table_named(Section& in, std::string_view key, const std::string& name, Design& design);
 
-/// The index of a queue, which is added if it is a dead-letter queue.
+/// Returns the index of the named queue. A dead-letter queue moves from Design::unused_queues to
+/// Design::queues on first use.
 std::size_t queue_named(Section& in, std::string_view key, const std::string& name, Design& design);
 
 /// Reads `promises`, once the rest of the design is complete.
 void read_promises(Section& in, Design& design);
 
-/// `"insert orders"` as `{"insert": "orders"}`. Anything but a text stays as it is.
+/// Expands the short form of a step: `"insert orders"` becomes `{"insert": "orders"}`. A value that
+/// is not a string is returned unchanged.
 json::Value as_object(const json::Value& step);
 
 }  // namespace redeliver::pipeline

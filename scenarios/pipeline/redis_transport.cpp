@@ -1,4 +1,4 @@
-// A pipeline's queues as Redis streams.
+// Implements a pipeline's queues as Redis streams.
 
 #include <fmt/format.h>
 
@@ -29,7 +29,7 @@ Fields fields_of(std::string message, std::string body) {
     return fields;
 }
 
-/// A message that gets a nack stays pending, until a handler claims it after the timeout.
+/// Redis has no nack. A nacked message stays pending until a handler claims it after the timeout.
 class OnRedis final : public Transport {
 public:
     OnRedis(System& system, const Design& design, Redis& redis)
@@ -48,7 +48,8 @@ public:
                 if (step.after == 0s)
                     return add(client, queue.name, {"", fields_of(name, body_of(item))},
                                queue.is_final);
-                // The number keeps two copies of a message apart.
+                // A sorted set's members are unique, so add a number to keep two copies of a
+                // message apart.
                 const auto added = client.zadd(
                     delayed_set(queue), fmt::format("{}:{}:{}", name, ++delayed_, body_of(item)),
                     milliseconds_at(System::now() + step.after) + 1);
@@ -89,7 +90,8 @@ private:
             const bool is_claimed = found.arrived() && !found->empty();
             if (found.arrived() && !is_claimed) found = client_.read(group_, name_, count_);
             if (!found.arrived()) return System::sleep_for(1s);
-            // A failover can lose the group, and the client does not report NOGROUP.
+            // Recreate the group after an empty read. A failover can lose the group, and the client
+            // does not report the NOGROUP error.
             if (found->empty()) client_.create(group_);
             for (Entry& entry : found.value()) {
                 if (entry.fields.empty() || (is_claimed && is_used_up(entry))) continue;
@@ -105,7 +107,7 @@ private:
         std::uint32_t attempt(std::size_t position) override {
             const std::string& id = entries_[position].id;
             if (extends_) return 1 + broker_.claims_[group_.name + ' ' + id];
-            // The replies of XREADGROUP and XAUTOCLAIM do not have the count.
+            // The replies of XREADGROUP and XAUTOCLAIM lack the delivery count, so ask XPENDING.
             const auto pending = client_.pending(group_, 0s, std::numeric_limits<int>::max());
             if (!pending.arrived()) return 0;
             const auto found = std::ranges::find(pending.value(), id, &PendingEntry::id);
@@ -129,7 +131,8 @@ private:
                                         member.substr(member.rfind(':') + 1)));
         }
 
-        /// Dead-letters an entry that has had its attempts.
+        /// Counts a claim of the entry. If the entry has used up its attempts, dead-letters it and
+        /// returns true.
         bool is_used_up(const Entry& entry) {
             const std::uint32_t claims = ++broker_.claims_[group_.name + ' ' + entry.id];
             if (queue_.attempts == 0 || claims < queue_.attempts) return false;
@@ -155,7 +158,8 @@ private:
     System& system_;
     const Design& design_;
     Redis& redis_;
-    /// Stands for the delivery count of XPENDING, without the claims that only extend a lease.
+    /// How often each entry was claimed, by group and entry id. It replaces XPENDING's delivery
+    /// count, which also includes the claims that only extend a lease.
     std::map<std::string, std::uint32_t> claims_;
     std::uint64_t delayed_ = 0;
 };

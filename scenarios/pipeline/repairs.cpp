@@ -1,4 +1,4 @@
-// The repairs that change options, and the order of all repairs.
+// The repairs that only change options, and the order in which all repairs are proposed.
 
 #include "scenarios/pipeline/repairs.h"
 
@@ -81,8 +81,8 @@ public:
     void add_for_handlers(bool is_about_order) {
         for (const Handler& handler : design_.handlers) {
             const std::string rest = "handlers." + handler.name + ".rest_of_batch=";
-            // A message that is given back uses up an attempt, which is worth it only to keep an
-            // order.
+            // Giving a message back uses up one of its attempts, so replace `fail_all` with
+            // `give_back` only on an ordered queue.
             if (handler.fails_whole_batch)
                 add(rest + (design_.queues[handler.queue].is_ordered ? "give_back" : "go_on"),
                     "acknowledge the messages that succeed in " + handler.name +
@@ -150,7 +150,8 @@ public:
     void add_redrive() {
         const std::string redriver = free_name(design_, "redriver");
         for (const Queue& queue : design_.queues) {
-            // A redrive would give the message to all groups again, or to the wrong queue.
+            // Skip a queue with several groups or a shared dead-letter queue. A redrive would
+            // deliver the message to all groups again, or send it to the wrong queue.
             if (attempt_limit(design_, queue) == 0 || queue.groups.size() != 1 ||
                 queue.is_dead_letter_queue ||
                 std::ranges::count(design_.queues, queue.dead, &Queue::dead) > 1 ||
@@ -234,7 +235,7 @@ private:
                 add_option([&](const Step& step) { return &step == &mark; }, "expires",
                            json::text_value(whole_seconds(2 * work)),
                            "let the mark " + mark.name + " outlast the work");
-        // Requests and acknowledgements take a little time too.
+        // Keep a margin of 10%, because fetches and acknowledgements take time too.
         if (queue.timeout == 0s || handler.batch * work < queue.timeout * 9 / 10) return;
         add("queues." + queue.name + ".timeout=" + whole_seconds(2 * handler.batch * work),
             "set the timeout of " + queue.name + " above the work" +
@@ -247,7 +248,8 @@ private:
                 "extend the timeout while " + handler.name + " works");
     }
 
-    /// An outage meets all consumers, so they all get the pause.
+    /// Proposes a pause before `nack`. An outage affects all consumers, so one repair changes them
+    /// all.
     void add_pause(Duration pause, bool only_helps) {
         scenarios::Redesign repair{
             {},
@@ -269,7 +271,8 @@ private:
         };
         for (const Handler& handler : design_.handlers) {
             const bool has_default = handler.errors.on_error && !handler.errors.on_error->point;
-            // It would take two faults to run a pause in a handler of dead letters.
+            // Skip handlers of dead-letter queues, where it would take two faults to reach the
+            // pause.
             if (has_default && !design_.queues[handler.queue].is_dead_letter_queue &&
                 std::ranges::any_of(handler.steps, has_no_branch))
                 repair.settings.push_back(
@@ -298,16 +301,18 @@ std::vector<scenarios::Redesign> repairs_for(const Design& design, std::string_v
     for (scenarios::Redesign& each : step_repairs(design)) all.push_back(std::move(each));
     options.add_parking();
     options.add_for_handlers(promise.ends_with("_in_order"));
-    // Unless the broker limits the attempts, a pause only shifts a half-done change to another
-    // time.
+    // For a promise about state, a pause helps only if the broker limits the attempts. Otherwise it
+    // just moves the half-done change to another time.
     const bool limits_attempts =
         design.broker.kind == BrokerKind::rabbitmq || design.broker.kind == BrokerKind::rocketmq ||
         std::ranges::any_of(design.queues, [](const Queue& each) { return each.attempts > 0; });
-    // With a limit, a longer outage still leaves it half done.
+    // Even with a limit, a longer outage still leaves the change half done. So for such a promise,
+    // the pause is marked as only retrying longer, and not as a fix.
     if (!is_of_state || limits_attempts) options.add_pauses(is_of_state);
     options.add_for_calls();
     if (promise.ends_with("_between") || promise.ends_with("_recovers")) options.add_capacity();
-    // A dead letter also leaves the change of its message half done.
+    // A redrive can also fix a promise about state, because a dead-lettered message can leave its
+    // change half done.
     if (promise == "dead_letters_are_deserved" || is_of_state) options.add_redrive();
     options.add_longer_retries();
     return all;

@@ -5,17 +5,18 @@
 
 #include "scenarios/pipeline/design.h"
 
-/// The named repairs that fit a design. None removes a join, a check or a lock that a handler
-/// takes for itself, or moves a step across one. Some may be invalid, and none has been tried.
+/// Proposes repairs (candidate fixes) for a design. No repair removes a join, a check or a lock
+/// that a handler takes for itself, or moves a step across one. The candidates are untested, and
+/// some may not even be valid designs, so the caller must try them.
 namespace redeliver::pipeline {
 
-/// All of them, the best first.
+/// All candidate repairs for a violated promise, best first.
 std::vector<scenarios::Redesign> repairs_for(const Design& design, std::string_view promise);
-/// Those that rewrite the steps of handlers.
+/// The repairs that rewrite the steps of handlers, such as adding an inbox or an outbox.
 std::vector<scenarios::Redesign> step_repairs(const Design& design);
-/// Those for keyed rows, and for compensations.
+/// The repairs for races on keyed rows, and for compensations that run too early.
 std::vector<scenarios::Redesign> state_repairs(const Design& design);
-/// Those that let a status change only from the one before it.
+/// The repairs that allow a status change only from the expected previous status.
 std::vector<scenarios::Redesign> status_repairs(const Design& design, const Promise& broken);
 
 }  // namespace redeliver::pipeline

@@ -15,9 +15,10 @@ namespace redeliver::pipeline {
 
 namespace {
 
-/// Each costs a node, a table or a topic in every trial.
+/// The limit on the entries of one section, such as `queues`. Each entry costs a node, a table or a
+/// topic in every trial.
 constexpr std::size_t most_names = 50;
-/// No sum of so much for each message can overflow.
+/// The limit on an amount. It is low enough that a sum over all messages cannot overflow.
 constexpr std::int64_t largest_amount = 1'000'000'000;
 
 bool is_identifier(std::string_view text) {
@@ -107,7 +108,8 @@ void Section::add_setting(std::string_view key, std::string value, std::string a
 
 Duration Section::duration(std::string_view key, Duration usual, Duration least,
                            std::string_view says) {
-    // Longer ones would overflow in the sums that say how long a trial waits.
+    // Allow at most 30 days. Longer durations could overflow the sums that determine how long a
+    // trial waits.
     in_.duration(key, usual, {.least = least, .most = std::chrono::hours{30 * 24}});
     add_setting(key, json::duration_text(usual), "a duration", says);
     return usual;

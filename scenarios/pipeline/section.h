@@ -16,55 +16,62 @@ namespace redeliver::pipeline {
 
 namespace json = scenarios::json;
 
-/// Reads one object of a pipeline, and lists each of its values as a setting of the design. Every
-/// member throws BadInput with the place of what is wrong.
+/// Reads one JSON object of a pipeline, and registers each of its values as a setting of the
+/// design. On invalid input, the methods throw BadInput with the location of the error.
 class Section {
 public:
     using Role = scenarios::Setting::Role;
     using Visit = std::function<void(Section&)>;
 
-    /// `path` is how `--set` reaches the object, with a final dot. Without one, it cannot.
+    /// `path` is the object's prefix for `--set`, with a trailing dot, such as `queues.orders.`.
+    /// Without a path, `--set` cannot change the object's values.
     Section(json::Reader& in, Design& design, std::optional<std::string> path)
         : in_(in), design_(design), path_(std::move(path)) {}
 
     json::Reader& reader() { return in_; }
-    /// Null if it is absent.
+    /// Returns the value of `key`, or null if the key is absent.
     const json::Value* take(std::string_view key) { return in_.take(key); }
     [[noreturn]] void reject(std::string_view key, const std::string& message);
 
     /// Visits a member that is an object. An absent one is read as an empty object.
     void object(std::string_view key, const Visit& visit);
-    /// Visits `value`, which stands for what is at `keys` below this object, such as `steps/2`.
+    /// Visits `value` as if it were at the path `keys` below this object, such as `steps/2`.
     void stand_in(const std::string& keys, const json::Value& value, bool is_settable,
                   const Visit& visit);
     /// Visits each member of an object whose keys are names that the story chooses.
     void each_named(std::string_view key,
                     const std::function<void(Section& all, const std::string& name)>& visit);
 
-    /// The values that are read from now on describe the situation, or are choices.
+    /// Sets the role of the settings that are read next. Only a `choice` is suggested as a fix, and
+    /// a `load` setting is not.
     void set_role(Role role) { role_ = role; }
-    /// Until it is called with true, values are checked but have no effect, and a run says so.
+    /// While `applies` is false, values are still validated, but those that the story sets are
+    /// reported as ignored. Use it for the options of another broker, for example.
     void set_applies(bool applies) { applies_ = applies; }
 
-    // Each returns `usual` if the key is absent.
+    // These methods read one value each. `usual` is the default for an absent key, and `says` is
+    // the setting's description.
     Duration duration(std::string_view key, Duration usual, Duration least, std::string_view says);
     Distribution distribution(std::string_view key, Distribution usual, std::string_view says);
     std::uint32_t number(std::string_view key, std::uint32_t usual, json::NumberRange range,
                          std::string_view says);
-    /// A whole number that may be negative.
+    /// Reads a whole number that may be negative. The default is 0.
     std::int64_t amount(std::string_view key, std::string_view says);
-    /// Returns the index of the word. `mistakes` are never suggested.
+    /// Reads one of `words`, and returns its index. Words in `mistakes` are never suggested as a
+    /// fix.
     std::size_t word(std::string_view key, std::size_t usual,
                      std::initializer_list<std::string_view> words, std::string_view says,
                      std::vector<std::string> mistakes = {});
     bool flag(std::string_view key, bool usual, std::string_view says);
-    /// `0.5%`, in millionths.
+    /// Reads a percentage such as `0.5%`, and returns it in millionths.
     std::uint32_t share(std::string_view key, std::string_view says);
-    /// `10/s`, as the time between two. Zero if it is absent.
+    /// Reads a rate such as `10/s`, and returns the interval between two events. Returns zero if
+    /// the key is absent.
     Duration rate(std::string_view key, std::string_view says);
-    /// A name that may appear in SQL and in the names of nodes. Empty if it is absent.
+    /// Reads an identifier that is safe to use in SQL and in node names. Empty if the key is
+    /// absent.
     std::string name(std::string_view key);
-    /// Lists a value that is read in another way, such as a list of steps.
+    /// Registers a setting whose value the caller parses itself, such as a list of steps.
     void list_setting(std::string_view key, std::string_view allowed, std::string_view says);
 
 private:
@@ -78,10 +85,11 @@ private:
     bool applies_ = true;
 };
 
-/// The same range as Section::amount has. Nothing if the text is no such number.
+/// Parses a whole number in the range that Section::amount allows. Returns nullopt for other text.
 std::optional<std::int64_t> amount_in(std::string_view text);
 
-/// The index of the element with this name. `noun` and `key` are for the error if there is none.
+/// Returns the index of the element with this name. If there is none, throws BadInput with a
+/// message that uses `noun` and `key`.
 template <class Named>
 std::size_t index_named(Section& in, std::string_view key, const std::string& name,
                         const std::vector<Named>& all, std::string_view noun) {

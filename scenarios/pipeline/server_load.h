@@ -12,7 +12,7 @@
 namespace redeliver::pipeline {
 
 /// Decides how long a service or the database takes for each request, and which requests fail. A
-/// request keeps its place even if its client has given up, which is what makes overload grow.
+/// request keeps its slot even after its client has timed out, so retries make an overload worse.
 class ServerLoad {
 public:
     struct Served {
@@ -23,7 +23,8 @@ public:
     ServerLoad(sim::World& world, const Performance& performance, std::string_view name)
         : world_(world), performance_(performance), key_{sim::text_hash(name)} {}
 
-    /// Nothing if the server refuses the request. A fault may have slowed its `node` down.
+    /// Schedules a request. Returns nullopt if the server refuses it because of overload. `node` is
+    /// the server's node, which a fault may have slowed down.
     std::optional<Served> admit(sim::NodeId node = sim::NodeId::none) {
         const sim::Instant now = world_.now();
         sim::Instant start = now;
@@ -39,7 +40,7 @@ public:
         const sim::Choices& choices = world_.choices();
         const Duration time =
             performance_.time.sample(choices.bits(sim::Label{"service time"}, key_, requests_));
-        // A request that is still waiting when a slow spell ends takes the usual time.
+        // A request that is still queued when the slowdown ends takes the normal time.
         const bool is_over =
             node == sim::NodeId::none || (start > now && start >= world_.node(node).slow_until);
         const sim::Instant end =
@@ -49,7 +50,7 @@ public:
                       sim::chance(performance_.failures_per_million,
                                   choices.bits(sim::Label{"service fails"}, key_, requests_))};
     }
-    /// A crash drops the requests that the server had.
+    /// Drops all running and queued requests, as a crash does.
     void clear() { free_at_ = {}; }
 
 private:

@@ -1,4 +1,5 @@
-// The repairs of races on keyed rows, and of a compensation that comes too early.
+// The repairs for races on keyed rows, and for a compensation that runs before the insert that it
+// should undo.
 
 #include <fmt/format.h>
 
@@ -23,7 +24,8 @@ bool has_condition(const Step& step) {
     return step.condition.kind != Condition::Kind::none || !step.where.empty();
 }
 
-/// All updates of a message have its version, so with "if newer" only its first would be made.
+/// Whether all writes to the table set the same status and add the same amount. "if newer" is safe
+/// only then: all updates by one message have the same version, so only its first would be applied.
 bool has_one_kind_of_write(const Design& design, const Table& table) {
     std::set<std::pair<std::string, std::int64_t>> kinds;
     for (const Handler& handler : design.handlers)
@@ -33,8 +35,9 @@ bool has_one_kind_of_write(const Design& design, const Table& table) {
     return kinds.size() == 1;
 }
 
-/// Says what still happens for an older message. To skip it would lose it after a crash, because a
-/// redelivered message is not newer than its own update.
+/// Returns a warning if a call or publish after the write still runs for an older message. The
+/// repair cannot skip that step: after a crash, the redelivered message is not newer than its own
+/// update, so the step would never run.
 std::string stale_effects(const Design& design, const Table& table) {
     for (const Handler& handler : design.handlers) {
         bool has_written = false;
@@ -61,11 +64,13 @@ public:
         }
     }
 
-    /// The check and the change become one statement, in the place of the change.
+    /// Merges the read's check and the write into one conditional `update`, at the write's
+    /// position. Like the other repairs in this class, it returns no steps if it does not apply.
     WrittenSteps in_one_statement() const {
         if (!is_racy()) return {};
         const bool checks = has_condition(steps_[*read_]);
-        // If the check fails later than before, a rollback must take back all that came between.
+        // The check moves later. So if it fails, a rollback must be able to undo every step between
+        // the read and the write.
         for (std::size_t at = *read_ + 1; checks && at < *write_; ++at)
             if (steps_[at].verb != Verb::work && steps_[at].verb != Verb::begin &&
                 !(is_statement(steps_[at]) && is_in_transaction(at)))
@@ -80,7 +85,8 @@ public:
         return part(0, *read_) + part(*read_ + 1, *write_) + WrittenSteps{update} + rest(*write_);
     }
 
-    /// The same in the place of the check, if a call comes between the two.
+    /// Merges the check and the write into one conditional `update` at the read's position. Applies
+    /// only if a call comes between the two, so that the row is claimed before the call.
     WrittenSteps claimed_first() const {
         if (!is_racy() || !has_condition(steps_[*read_]) || count_between(Verb::call) == 0)
             return {};
@@ -106,7 +112,8 @@ public:
     }
 
     WrittenSteps only_if_newer() const {
-        // A message that is skipped must not lose what it adds to the counter.
+        // Do not make the write conditional if it adds to the counter, because a skipped message
+        // would lose its amount.
         if (!write_ || has_condition(steps_[*write_]) || steps_[*write_].add != 0) return {};
         WrittenSteps steps = written_;
         set_option(steps[*write_], "if", text_value("newer"));
@@ -117,7 +124,8 @@ public:
         if (!write_ || read_ || has_condition(steps_[*write_]) || steps_[*write_].add >= 0 ||
             handler_.trigger == Trigger::rows)
             return {};
-        // Nothing may have happened yet for a message that is turned down.
+        // The repair drops the message if the counter is too low. So no earlier step may have an
+        // effect that a rollback cannot undo.
         for (std::size_t at = 0; at < *write_; ++at)
             if (steps_[at].verb != Verb::work && steps_[at].verb != Verb::begin &&
                 !(is_statement(steps_[at]) && is_in_transaction(at) && is_in_transaction(*write_)))
@@ -130,15 +138,16 @@ public:
         return steps;
     }
 
-    /// The insert and the compensating delete both insert into `barrier` first.
+    /// Makes both the insert and its compensating delete first insert a unique row into `barrier`.
+    /// An insert that arrives after the compensation then does nothing.
     WrittenSteps behind(const std::string& barrier) const {
         if (!write_ || handler_.trigger == Trigger::rows) return {};
         const Step& step = steps_[*write_];
         const WrittenSteps mark = one_step("insert " + barrier);
         if (step.undoes) return part(0, *write_) + mark + part(*write_, written_.size());
         if (step.verb != Verb::insert || has_branch(step)) return {};
-        // The barrier row may be the handler's own, from before a crash. Its later steps then still
-        // run.
+        // An existing barrier row may be this handler's own, from before a crash. So the steps
+        // after the transaction must still run in that case.
         std::size_t last = *write_;
         while (last < written_.size() && is_in_transaction(last + 1)) ++last;
         if (last == written_.size()) return {};
@@ -156,7 +165,7 @@ public:
     }
 
 private:
-    /// Another message can change the row between the read and the write that relies on it.
+    /// Whether another message can change the row between the read and the write that relies on it.
     bool is_racy() const {
         return read_ && write_ && !steps_[*read_].locks && !has_condition(steps_[*write_]) &&
                (steps_[*write_].verb == Verb::write || has_condition(steps_[*read_]));
@@ -204,10 +213,11 @@ private:
 
 std::vector<scenarios::Redesign> state_repairs(const Design& design) {
     std::vector<scenarios::Redesign> all;
-    // A race is only gone if every handler of the table changes.
+    // Apply each repair to all handlers at once. A race remains as long as one handler of the table
+    // is unchanged.
     const auto add = [&](const Table& table, const std::function<WrittenSteps(const Use&)>& change,
                          const std::string& says, const std::vector<std::string>& new_table = {}) {
-        // The main steps alone are the smaller change, so they come first.
+        // Propose the repair for the main steps alone first, because that is the smaller change.
         for (const bool with_branches : {false, true}) {
             std::size_t lists = 0;
             bool changes_a_branch = false;
@@ -220,7 +230,8 @@ std::vector<scenarios::Redesign> state_repairs(const Design& design) {
                     changes_a_branch |= !list.is_main();
                     return steps;
                 });
-            // A repair that brings a table of its own needs both of its sides.
+            // A repair that adds a barrier table must change at least two lists: the insert's and
+            // the compensation's.
             if (lists < (new_table.empty() ? 1U : 2U) || changes_a_branch != with_branches)
                 continue;
             settings.insert(settings.begin(), new_table.begin(), new_table.end());

@@ -27,8 +27,9 @@ bool only_counts(const Step& step) {
     return step.add != 0 && step.status.empty() && !checks_version(step);
 }
 
-/// Counting the views of a document must not make it look older or newer. If no other step saves
-/// the row, the counting step is the one that a version is about.
+/// Whether the step leaves the row's version unchanged. A step that only adds to the counter, such
+/// as a view count, must not make the row look older or newer. But if the row has no other kind of
+/// write, that step does set the version.
 bool leaves_version(const Design& design, const Step& step) {
     if (!only_counts(step)) return false;
     bool is_saved_elsewhere = false;
@@ -41,13 +42,14 @@ bool leaves_version(const Design& design, const Step& step) {
             is_saved_elsewhere |= is_write(other) && !only_counts(other);
             is_version_used |= checks_version(other);
         });
-    // A version that nothing uses is still stored, so that released stories keep their
-    // fingerprints.
+    // If nothing uses the version, the step still sets it. This keeps the fingerprints (trace
+    // hashes) of released stories unchanged.
     return is_saved_elsewhere && is_version_used;
 }
 
 std::string keyed_statement(const Design& design, const Step& step) {
-    // No key equals a message. The comparison only tells the trace whose read this is.
+    // `key <> $1` is always true. It only puts the message into the query, so that the trace shows
+    // which message the read belongs to.
     if (step.verb == Verb::read)
         return fmt::format(
             "SELECT status, version, counter FROM \"{}\" WHERE key = $4 AND key <> $1", step.name);

@@ -12,7 +12,7 @@ namespace redeliver::pipeline {
 /// The row of a session in a keyed table.
 struct KeyedRow {
     std::string status = "new";
-    /// Which of the session's messages has updated it last, from 1.
+    /// The sequence number (from 1) of the session's message that last updated the row.
     std::int64_t version = 0;
     std::int64_t counter = 0;
     bool operator==(const KeyedRow&) const = default;
@@ -21,7 +21,7 @@ struct KeyedRow {
 /// Every statement of a step takes the same parameters, and uses those that it needs.
 struct Parameters {
     std::string message;
-    /// That of the polled row. An insert has its own.
+    /// The due time of the polled row. An insert ignores it and computes its own.
     std::int64_t due = 0;
     std::uint32_t child = 0;
     /// The session, or 0 unless the table is keyed.
@@ -31,12 +31,13 @@ struct Parameters {
     KeyedRow seen = {};
 };
 
-/// Fills in the SQL of all steps and polls, once the children are traced.
+/// Generates the SQL of all steps and polls. Call it after trace_children.
 void write_statements(Design& design);
-/// A row has the columns message, status and due, and a keyed one has message, key, status, version
-/// and counter. In a table that children write, the column child follows.
+/// Returns the CREATE TABLE statements. A plain or unique table has the columns message, status and
+/// due. A keyed table has message, key, status, version and counter. A table that the children of a
+/// fan-out write to also has the column child.
 std::string schema_of(const Design& design);
-/// The statement that creates the row of the key $1.
+/// The INSERT that creates the initial row of a keyed table. $1 is the key.
 std::string initial_row(const Table& table);
 
 Outcome<SqlAnswer> send_statement(DatabaseClient& client, const Step& step,

@@ -1,4 +1,5 @@
-// The guarded change of a status: `UPDATE orders SET status = 'sent' WHERE status = 'pending'`.
+// The repairs that guard a status change with the expected previous status, as in `UPDATE orders
+// SET status = 'sent' WHERE status = 'pending'`.
 
 #include <fmt/format.h>
 
@@ -25,7 +26,7 @@ bool changes_something(const Step& step) {
     return is_write(step) || step.verb == Verb::call || step.verb == Verb::publish;
 }
 
-/// Whether the step gives the handler a message, directly or as a dead letter.
+/// Whether the step sends a message to the handler, directly or as a dead letter.
 bool leads_to(const Design& design, const Step& step, const Handler& handler) {
     if (handler.trigger == Trigger::rows)
         return step.verb == Verb::insert && step.name == handler.poll.table;
@@ -34,8 +35,9 @@ bool leads_to(const Design& design, const Step& step, const Handler& handler) {
            design.queues[step.target].dead == design.queues[handler.queue].name;
 }
 
-/// The status that the row has after these steps of the handler, if nothing else gets in between.
-/// Empty if there is no row yet. `seen` ends the search in a circle of queues.
+/// The status that the row has after the handler's steps in `path`, if no other message interferes.
+/// Searches upstream handlers if these steps set none. Empty if there is no row yet. `seen` stops
+/// the search if the queues form a cycle.
 std::string status_after(const Design& design, const Table& table, const Handler& handler,
                          const EarlierSteps& path, std::set<const Handler*>& seen) {
     for (const Step* const step : path | std::views::reverse)
@@ -46,7 +48,7 @@ std::string status_after(const Design& design, const Table& table, const Handler
         bool sends = false;
         for_each_step(sender, [&](const Step& step) { sends |= leads_to(design, step, handler); });
         if (!sends || seen.contains(&sender)) continue;
-        // If it sends from a branch, its main steps may not have run.
+        // If the sender reaches this handler only from a branch, its main steps may not have run.
         EarlierSteps main;
         if (std::ranges::any_of(sender.steps,
                                 [&](const Step& step) { return leads_to(design, step, handler); }))
@@ -56,7 +58,7 @@ std::string status_after(const Design& design, const Table& table, const Handler
     return table.is_keyed ? "new" : "";
 }
 
-/// Guards the changes of one table's status in one list of steps.
+/// Adds a `from` condition to the updates of one table's status in one list of steps.
 class Guard {
 public:
     Guard(const Design& design, const Table& table, const StepList& list,
@@ -70,7 +72,7 @@ public:
 
     std::optional<WrittenSteps> run() {
         bool has_changed = false;
-        // From the end, so that the earlier positions stay valid.
+        // Go backwards, so that an edit does not shift the positions that are still to be visited.
         for (std::size_t at = steps_.size(); at-- > 0;) has_changed |= guard(at);
         return has_changed ? std::optional(written_) : std::nullopt;
     }
@@ -95,7 +97,8 @@ private:
         return true;
     }
 
-    /// An upsert of the first status has no status to come from, so it must only insert.
+    /// Removes the update from an upsert of the initial status, so that a duplicate cannot reset
+    /// the row. There is no previous status to guard it with.
     bool remove_reset(std::size_t at) {
         const bool is_upsert = std::ranges::any_of(list_.handler.steps, [&](const Step& each) {
             return sets_status(each, table_) && each.status == steps_[at].status &&
@@ -109,7 +112,8 @@ private:
         return true;
     }
 
-    /// The writes beside the update stand or fall with it, and so do the later effects.
+    /// Makes the update at `at` conditional on the status `from`. If the condition fails, the
+    /// neighboring writes and the later effects are skipped too.
     bool add_condition(std::size_t at, const std::string& from, const EarlierSteps& path) {
         const auto [first, last] = unit_around(at);
         if (last > untouched_) return false;
@@ -127,7 +131,8 @@ private:
         const std::string key = table_.is_keyed ? "else" : "if_missing";
         const WrittenSteps later = slice(written_, last, written_.size());
         WrittenSteps missed = is_alone ? WrittenSteps{} : one_step("rollback");
-        // The change may be the handler's own, from before a crash. Its later steps then still run.
+        // The row may already have the new status from this handler's attempt before a crash. Read
+        // it, and still run the later steps in that case.
         if (has_later_effects) {
             json::Value& read = missed.emplace_back(text_value("read " + table_.name));
             set_option(read, "where", text_value(steps_[at].status));
@@ -140,7 +145,8 @@ private:
         return true;
     }
 
-    /// The rest of the update's transaction, or else the plain writes on both sides of it.
+    /// The range of steps that must commit together with the update: the rest of its transaction,
+    /// or else the branch-free writes just before and after it.
     std::pair<std::size_t, std::size_t> unit_around(std::size_t at) const {
         std::size_t first = at;
         std::size_t last = at + 1;
@@ -158,10 +164,12 @@ private:
     }
 
     bool may_drop(const EarlierSteps& path) const {
-        // The row of another table would stay, and be polled for ever.
+        // A poller of another table must not drop its message, because the polled row would stay
+        // and be polled forever.
         if (list_.handler.trigger == Trigger::rows && list_.handler.poll.table != table_.name)
             return false;
-        // A charge needs a refund then, which only the design's author can write.
+        // Do not drop a message after a call. A charge, for example, would need a refund, which
+        // only the design's author can write.
         return std::ranges::count(path, Verb::call, &Step::verb) == 0;
     }
 
@@ -180,7 +188,8 @@ private:
     scenarios::Redesign& repair_;
 };
 
-/// `only` is null for all handlers.
+/// Adds a repair that guards the table's status in the handler `only`, or in all handlers if `only`
+/// is null.
 void add_guards(const Design& design, const Table& table, const Handler* only,
                 std::vector<scenarios::Redesign>& all) {
     scenarios::Redesign repair{.settings = {}, .says = {}, .guards = {table.name}};
@@ -199,14 +208,16 @@ void add_guards(const Design& design, const Table& table, const Handler* only,
 std::vector<scenarios::Redesign> status_repairs(const Design& design, const Promise& broken) {
     std::vector<scenarios::Redesign> all;
     for (const Table& table : design.tables) {
-        // Only the first message of a key would find its row in the first status.
+        // On a keyed table, only the first message of a key would find the row in its initial
+        // status. So guard such a table only for a violated `ends_as` promise about it.
         if (table.is_keyed &&
             (broken.kind != Promise::Kind::ends_as || table.name != broken.effect.name))
             continue;
         for (const Handler& handler : design.handlers) add_guards(design, table, &handler, all);
         add_guards(design, table, nullptr, all);
     }
-    // To have one of these rows without the other is just what the promise asks for.
+    // `never_with` wants one of its two rows to be missing. So mark both tables as ones whose
+    // writes a repair may skip on purpose.
     if (broken.kind == Promise::Kind::never_with)
         for (const std::string& name : {broken.effect.name, broken.other.name})
             for (scenarios::Redesign& each : all)

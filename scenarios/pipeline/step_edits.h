@@ -10,13 +10,13 @@
 
 #include "scenarios/pipeline/design.h"
 
-/// What repairs use to look at a design, and to rewrite its steps as the story has them.
+/// Helpers with which repairs inspect a design and rewrite its steps in their JSON form.
 namespace redeliver::pipeline {
 
-/// Whether the story promises one of these of the table or service.
+/// Whether the story makes a promise of one of these `kinds` about the table or service `effect`.
 bool promises(const Design& design, std::string_view effect,
               std::initializer_list<Promise::Kind> kinds);
-/// A name that nothing in the design has.
+/// Returns `wanted`, with a number appended if a table, service or handler already has that name.
 std::string free_name(const Design& design, const std::string& wanted);
 
 inline bool is_answer(const Step& step) {
@@ -27,9 +27,11 @@ inline bool has_error_branch(const Step& step) {
     return step.errors.on_error || step.errors.on_no_answer;
 }
 
+/// A list of steps in the JSON form that the story uses.
 using WrittenSteps = std::vector<scenarios::json::Value>;
 
-/// Empty for the default handler of requests, which the story does not write.
+/// The handler's list `key` as written in the story. Empty for the default request handler, which
+/// is not in the story.
 WrittenSteps written_steps(const Design& design, const Handler& handler,
                            std::string_view key = "steps");
 std::string steps_setting(const Handler& handler, const WrittenSteps& steps,
@@ -37,14 +39,15 @@ std::string steps_setting(const Handler& handler, const WrittenSteps& steps,
 
 WrittenSteps operator+(WrittenSteps some, const WrittenSteps& more);
 WrittenSteps one_step(std::string text);
-/// The step that tells the broker or the user that the message is dealt with.
+/// The step that reports success: `ack` for a queue, `reply` for a request, and none for a poll.
 WrittenSteps answer_of(const Handler& handler);
-/// The steps from `first` up to `last`, which is left out.
+/// The steps from index `first` up to, but not including, `last`.
 WrittenSteps slice(const WrittenSteps& steps, std::size_t first, std::size_t last);
-/// Turns a step that is a text into an object.
+/// Sets an option of a step. A step in short form (a string) is first expanded to an object.
 void set_option(scenarios::json::Value& step, const std::string& key, scenarios::json::Value value);
 WrittenSteps guarded(scenarios::json::Value step, WrittenSteps if_exists);
-/// The step with a `rollback` at the start of each branch that a row chooses.
+/// Returns the step with a `rollback` at the start of its `if_exists`, `if_missing` and `else`
+/// branches.
 scenarios::json::Value rolling_back(scenarios::json::Value step);
 
 }  // namespace redeliver::pipeline

@@ -18,7 +18,7 @@ std::optional<WrittenSteps> rewritten(const Design& design, StepList list,
             WrittenSteps& written =
                 std::ranges::find(list.written[at].children, key, &scenarios::json::Value::key)
                     ->children;
-            // A failure has rolled the transaction back.
+            // An error branch starts outside a transaction, because the failure rolled it back.
             const bool is_open = !key.starts_with("on_") && list.is_in_transaction(at);
             const std::string name =
                 fmt::format("{} of '{}' in {}", key, words_of(step), list.name);

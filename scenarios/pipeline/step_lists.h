@@ -15,8 +15,8 @@ struct StepList {
     const Handler& handler;
     const Steps& steps;
     WrittenSteps written;
-    std::string name;  ///< `pay`, or `on_error of 'call card' in pay`
-    /// The steps that have succeeded on the way to it.
+    std::string name;  ///< The list's name in messages: `pay`, or `on_error of 'call card' in pay`.
+    /// The steps that have succeeded before this list starts.
     std::vector<const Step*> earlier = {};
     bool starts_in_transaction = false;
 
@@ -25,15 +25,16 @@ struct StepList {
     bool is_in_transaction(std::size_t position) const;
 };
 
-/// Returns nothing to leave the list as it is.
+/// Returns the rewritten list, or nullopt to leave the list unchanged.
 using ListChange = std::function<std::optional<WrittenSteps>(const StepList&)>;
 
-/// Applies the change to every list of the handler, inner ones first, and returns the settings.
+/// Applies `change` to every step list of the handler, innermost first. Returns the changes as
+/// settings for `--set`.
 std::vector<std::string> rewrite_lists(const Design& design, const Handler& handler,
                                        const ListChange& change);
-/// The same for every handler.
+/// Like the overload above, but for all handlers of the design.
 std::vector<std::string> rewrite_lists(const Design& design, const ListChange& change);
-/// The setting that replaces this one list.
+/// Returns the `--set` setting that replaces `list` with `changed`.
 std::string list_setting(const Design& design, const StepList& list, const WrittenSteps& changed);
 /// All lists that the story writes: the main steps of each handler, and then the branches.
 std::vector<StepList> step_lists(const Design& design);

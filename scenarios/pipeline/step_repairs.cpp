@@ -26,7 +26,8 @@ WrittenSteps inbox_guard(WrittenSteps if_exists) {
     return guarded(text_value(fmt::format("insert {}", inbox_table)), std::move(if_exists));
 }
 
-/// Removes the branches whose key starts with `key`.
+/// Removes the step's branches whose name starts with `key`. Returns the short form of the step if
+/// no options remain.
 json::Value without_error_branches(json::Value step, std::string_view key = "on_") {
     std::erase_if(step.children,
                   [&](const json::Value& each) { return each.key.starts_with(key); });
@@ -37,7 +38,8 @@ json::Value without_error_branches(json::Value step, std::string_view key = "on_
     return step;
 }
 
-/// The list without the error branches that only report success, either of its work or of the rest.
+/// Removes the error branches that only report success. `of_work` selects either the `work` steps
+/// or all other steps. Returns nullopt if there is no such branch.
 std::optional<WrittenSteps> without_false_success(const StepList& list, bool of_work) {
     std::optional<WrittenSteps> changed;
     for (std::size_t at = 0; at < list.steps.size(); ++at) {
@@ -60,8 +62,8 @@ std::size_t count_steps(const Design& design, const Wanted& is_wanted) {
     return count;
 }
 
-/// The repairs of one list of steps. A position equal to the number of steps means that there is
-/// none.
+/// Proposes repairs for one list of steps. A position equal to `end_`, the number of steps, means
+/// "not found".
 class StepRepairs {
 public:
     StepRepairs(const Design& design, const StepList& list, std::vector<scenarios::Redesign>& all)
@@ -74,8 +76,8 @@ public:
           all_(all) {}
 
     void acknowledge_last() {
-        // A poller acknowledges by its row. With `if_missing`, that is a claim, and must stay
-        // first.
+        // A poller acknowledges by deleting or updating its row. With `if_missing`, that step
+        // claims the row instead, and must not move.
         const std::size_t at = find([&](const Step& step) {
             return is_answer(step) || (step.name == handler_.poll.table && !has_branch(step) &&
                                        (step.verb == Verb::remove || step.verb == Verb::update));
@@ -88,12 +90,14 @@ public:
                                      : fmt::format("do '{}' last", words_of(steps_[at])));
     }
 
-    /// A handler that ends by deleting the row which it has read takes a missing row for done work.
-    /// To acknowledge before the delete is not enough: a second copy of the message still comes.
+    /// Repairs a handler that reads a row and deletes it at the end: a missing row then means that
+    /// the work is done, so the handler should ack. Acknowledging before the delete is not enough,
+    /// because a second copy of the message can still arrive.
     void accept_deleted_row() {
         if (end_ < 3 || steps_.back().verb != Verb::ack) return;
         const Step& last = steps_[end_ - 2];
-        // If a promise is about the row, the delete may be a compensation that must wait for it.
+        // Skip tables that a promise is about. There the delete may be a compensation, which must
+        // wait for the row to appear.
         const bool is_promised = std::ranges::any_of(design_.promises, [&](const Promise& each) {
             return each.effect.name == last.name || each.other.name == last.name;
         });
@@ -111,15 +115,16 @@ public:
         all_.back().drops_messages = true;
     }
 
-    /// It is a repair of its own, because the answer after failed work may reject an invalid
-    /// message on purpose.
+    /// Removes error branches that ack after failed `work`. This is separate from report_failures,
+    /// because such an ack may drop an invalid message on purpose.
     void retry_failed_work() {
         if (handler_.trigger != Trigger::queue) return;
         if (const auto changed = without_false_success(list_, true))
             add(*changed, "try failed work again, and do not drop its message");
     }
 
-    /// One repair covers all branches of the handler.
+    /// Stops the handler from reporting success after a failure. One repair covers all its
+    /// branches.
     void report_failures() {
         if (!list_.is_main()) return;
         scenarios::Redesign repair{
@@ -135,8 +140,8 @@ public:
         if (!repair.settings.empty()) all_.push_back(std::move(repair));
     }
 
-    /// The holder of the lock may have crashed, so a taken lock does not show that the work is
-    /// done.
+    /// Retries later instead of acknowledging when a lock is taken. The lock's holder may have
+    /// crashed, so a taken lock does not prove that the work is done.
     void wait_for_lock() {
         const std::size_t at = find([](const Step& step) {
             return step.verb == Verb::mark && only_answers(step.if_exists);
@@ -150,8 +155,9 @@ public:
                 "try again later if the lock is taken");
     }
 
-    /// A sender skips its message while the mark says that one is on its way. A change that comes
-    /// after the handler has read its data then needs a new message, so the mark must be gone.
+    /// Moves `unmark` to the front, for designs in which senders skip their message while a mark
+    /// says that one is already queued. A change made after the handler has read its data needs a
+    /// new message, so the mark must be deleted before the work.
     void unmark_first() {
         if (handler_.trigger != Trigger::queue || !list_.is_main()) return;
         const std::size_t at = find(Verb::unmark);
@@ -207,7 +213,8 @@ public:
         // A duplicate still runs the later steps, because a crash may have come before them.
         const WrittenSteps rest = part(begin < end_ ? last + 1 : last, end_);
         const std::size_t start = begin < end_ ? begin : first;
-        // The inbox replaces a mark only if it covers all that the mark has covered.
+        // The inbox can replace a mark only if its transaction covers all steps that the mark
+        // guarded.
         const bool replaces = mark + 1 == start && rest.size() == 1;
         if (mark < end_ && !replaces) return;
         add(part(0, replaces ? mark : start) +
@@ -217,8 +224,8 @@ public:
             replaces ? says + ", in place of the mark" : says);
     }
 
-    /// A crash after the mark makes the next attempt skip the work. The mark can go only if all
-    /// that it guards is safe to repeat.
+    /// Replaces a deduplication mark with idempotency keys, because a crash after the mark makes
+    /// the next attempt skip the work. Applies only if every step after the mark is safe to repeat.
     void keys_in_place_of_mark() {
         const std::size_t mark = find([&](const Step& step) { return is_duplicate_filter(step); });
         WrittenSteps changed = written_;
@@ -268,7 +275,8 @@ public:
 
     void record_before_acting() {
         const std::size_t at = find([&](const Step& step) {
-            // The later steps must not run for a call that the service has turned down.
+            // Skip calls that can fail. After this repair, a retry skips the call, so the later
+            // steps would run although the service returned an error.
             return step.verb == Verb::call &&
                    promises(design_, step.name, {Promise::Kind::at_most_once}) &&
                    !has_error_branch(step) &&
@@ -298,7 +306,8 @@ private:
     std::size_t find(Verb verb) const {
         return find([=](const Step& step) { return step.verb == verb; });
     }
-    /// A handler has one inbox row for each message, whichever branch writes it.
+    /// Whether any step or branch of the handler uses the inbox. A handler has only one inbox row
+    /// per message, so a repair must not add a second use.
     bool uses_inbox() const {
         bool does = false;
         for_each_step(handler_, [&](const Step& step) { does |= step.name == inbox_table; });
@@ -321,7 +330,8 @@ private:
         steps.push_back(last);
     }
 
-    /// A mark that another step takes or releases is a lock or a join.
+    /// Whether the mark only filters duplicates. If another step sets or deletes the same mark, it
+    /// serves as a lock or a join instead.
     bool is_duplicate_filter(const Step& mark) const {
         return mark.verb == Verb::mark && !mark.is_for_session && only_answers(mark.if_exists) &&
                count_steps(design_, [&](const Step& step) {
@@ -338,14 +348,15 @@ private:
         return step.verb == Verb::work || is_answer(step);
     }
 
-    /// The position after the last step that can join a transaction. A branch cannot, because it
-    /// would leave the earlier writes uncommitted. `is_guarded` says that duplicates skip these
-    /// steps.
+    /// The position after the last step, from `first` on, that can be part of one transaction. A
+    /// step with a branch cannot, because the branch would leave the earlier writes uncommitted.
+    /// `is_guarded` says that duplicates skip these steps.
     std::size_t end_of_transaction(std::size_t first, bool is_guarded) const {
         std::size_t last = first;
         for (std::size_t at = first; at < end_; ++at) {
             const Step& step = steps_[at];
-            // A rollback repeats the call, which only an idempotency key makes harmless.
+            // After a rollback, the retry repeats the call. Only an idempotency key makes that
+            // harmless.
             const bool is_repeatable =
                 step.verb == Verb::work ||
                 (step.verb == Verb::call &&
@@ -358,13 +369,14 @@ private:
         return last;
     }
 
-    /// `begin`, and the step with a `rollback` at the start of its branches.
+    /// Returns `begin`, followed by the step at `at` with a `rollback` at the start of its
+    /// branches.
     WrittenSteps begun_at(std::size_t at) const {
         return {text_value("begin"), rolling_back(written_[at])};
     }
 
-    /// The steps with the row in place of the publish, in one transaction with the writes beside
-    /// it.
+    /// Returns the steps with the publish replaced by the outbox insert `row`, in one transaction
+    /// with the neighboring writes. Empty if there are no such writes.
     WrittenSteps with_row_for(std::size_t publish, const WrittenSteps& row) const {
         const std::size_t begin = find(Verb::begin);
         const std::size_t commit = find(Verb::commit);
@@ -391,8 +403,9 @@ private:
     std::vector<scenarios::Redesign>& all_;
 };
 
-/// Handlers that take a one-time mark and then publish write a unique row in place of both steps.
-/// The row decides the same race, and still says after a crash that the message is to be sent.
+/// Replaces a one-time `mark` followed by a `publish` with an insert into a unique outbox table. As
+/// with the mark, only one handler wins the insert. Unlike the mark, the row still shows after a
+/// crash that the message must be sent.
 void add_outbox_for_mark(const Design& design, const Step& mark, const Step& publish,
                          std::vector<scenarios::Redesign>& all) {
     const std::string table = free_name(design, mark.name);

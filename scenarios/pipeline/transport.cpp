@@ -1,4 +1,4 @@
-// A pipeline's queues on RabbitMQ, SQS, RocketMQ and Pulsar.
+// Implements a pipeline's queues on RabbitMQ, SQS, RocketMQ and Pulsar.
 
 #include "scenarios/pipeline/transport.h"
 
@@ -24,8 +24,9 @@ using namespace std::chrono_literals;
 
 constexpr std::string_view child_prefix = "child ";
 
-/// A delayed message waits in a queue of its own until its TTL ends, and is then dead-lettered to
-/// the real one. One queue for each delay keeps a long delay from holding up a short one.
+/// The name of the RabbitMQ queue in which a delayed message waits until its TTL ends. The message
+/// is then dead-lettered to the real queue. Each delay has its own queue, so that a long delay does
+/// not hold up a short one.
 std::string waiting_queue(const Queue& queue, Duration delay) {
     return fmt::format("{}.wait.{}ms", queue.name,
                        std::chrono::ceil<std::chrono::milliseconds>(delay).count());
@@ -304,7 +305,8 @@ private:
         pulsar::Received message_;
     };
 
-    /// Each subscription has a dead-letter topic of its own, unless handlers use the named one.
+    /// Whether each subscription gets Pulsar's default dead-letter topic. That is the case unless a
+    /// handler uses the topic that the queue names under `dead`.
     bool has_own_dead_letters(const Queue& queue) const {
         return find_named(design_.queues, queue.dead) == nullptr;
     }

@@ -14,22 +14,25 @@ namespace redeliver {
 class Redis;
 }
 
-/// The same few calls on each of the six brokers.
+/// A common interface for publishing and consuming on each of the six brokers.
 namespace redeliver::pipeline {
 
-/// The body of a child says which one it is. A whole message has `usual`.
+/// The message body for an item: `child 2` for a child of a fan-out, or `usual` for a whole
+/// message. `item_in` parses it.
 std::string body_of(Item item, std::string usual = {});
 Item item_in(MessageId message, std::string_view body);
 
-/// The processes of one node share it.
+/// Publishes messages to the broker. The threads of one handler process share one Publisher.
 class Publisher {
 public:
     virtual ~Publisher() = default;
-    /// Returns false if the broker has not confirmed the message. It may have it all the same.
+    /// Returns false if the broker did not confirm the message. The broker may still have stored
+    /// it.
     virtual bool publish(const Step& step, Item item, std::uint32_t key) = 0;
 };
 
-/// One thread's subscription. A message is named by its position in the last batch.
+/// One thread's subscription to a queue. Its methods identify a message by its position in the last
+/// fetched batch.
 class Consumer {
 public:
     virtual ~Consumer() = default;
@@ -38,17 +41,17 @@ public:
     virtual void fetch(std::vector<Item>& batch) = 0;
     virtual void ack(std::span<const std::size_t> positions) = 0;
     virtual void nack(std::size_t position) = 0;
-    /// Which attempt at the message this is, from 1. 0 if the broker does not answer.
+    /// The number of this delivery attempt, from 1. Returns 0 if the broker does not answer.
     virtual std::uint32_t attempt(std::size_t position) = 0;
-    /// The handler will not look at the messages from this position on.
+    /// Gives the messages from position `first` on back to the broker without handling them.
     virtual void give_back(std::size_t /*first*/) {}
-    /// Asks for all `size` messages again, because the one at `failed` has failed.
+    /// Requests redelivery of all `size` messages of the batch, because the one at `failed` failed.
     virtual void fail_batch(std::size_t /*failed*/, std::size_t size) {
         for (std::size_t each = 0; each < size; ++each) nack(each);
     }
-    /// Restarts the timeout of a message. Another process calls it, while the handler works.
+    /// Restarts the timeout of a message. A background thread calls it while the handler works.
     virtual void extend(std::size_t /*position*/) {}
-    /// Takes no message for this time.
+    /// Stops consuming for this long.
     virtual void pause(Duration time) { System::sleep_for(time); }
     /// Leaves the group, if that takes more than closing the connection.
     virtual void close() {}
@@ -58,15 +61,16 @@ class Transport {
 public:
     virtual ~Transport() = default;
 
-    // These two are for the process that calls them.
+    // Each of these two creates a client that belongs to the calling process.
     virtual std::unique_ptr<Publisher> publisher() = 0;
     virtual std::unique_ptr<Consumer> consumer(const Handler& handler, const std::string& name) = 0;
-    /// Blocks until the queue has so many partitions.
+    /// Grows the queue to `total` partitions, and blocks until that has succeeded.
     virtual void add_partitions(const Queue& /*queue*/, std::uint32_t /*total*/) {}
     /// The longest timer of the broker or its clients, apart from the queues' timeouts.
     virtual Duration longest_wait() const { return {}; }
 
-    /// On Redis and Kafka, consumers make the dead letters, and note each here first.
+    /// Who gave up on each dead-lettered message. Redis and Kafka have no dead-lettering of their
+    /// own, so their consumers write the dead letter, and add it here first.
     DeadLetterOwners dead_letter_owners;
 };
 

@@ -28,7 +28,7 @@ struct BatchFailed {
     static constexpr std::string_view sentence = "{who} does not acknowledge {message}";
 };
 
-/// A process that is told to stop is killed after this time, as Kubernetes does it.
+/// A process that is asked to stop is killed after this time, as in Kubernetes.
 constexpr Duration grace_period = 30s;
 
 class RequestSource final : public Interpreter::Source {
@@ -58,13 +58,13 @@ public:
           interpreter_(system, handler, shared),
           consumer_(system.transport->consumer(handler, name)) {}
 
-    /// `self` keeps the loop alive for the thread that extends its messages.
+    /// `self` keeps this object alive for the background thread that extends message timeouts.
     void run(const std::shared_ptr<QueueLoop>& self) {
         if (handler_.extends_every > 0s) System::spawn([self] { self->extend_for_ever(); });
         while (!shared_.is_stopping) {
             batch_.clear();
             consumer_->fetch(batch_);
-            // A broker that is down refuses at once.
+            // Sleep to avoid a busy loop, because a fetch from a broker that is down fails at once.
             if (batch_.empty()) System::sleep_for(10ms);
             if (batch_.empty() || shared_.is_stopping) continue;
             ++shared_.busy_threads;
@@ -142,7 +142,8 @@ private:
         if (step.covers_batch || handler_.fails_whole_batch) return deferred_.push_back(position_);
         is_held_[position_] = false;
         if (step.verb == Verb::nack) return consumer_->nack(position_);
-        // On Kafka, a later commit of an earlier offset would take this one back.
+        // Ack the deferred messages together with this one. On Kafka, committing their earlier
+        // offsets later would undo this commit.
         deferred_.push_back(position_);
         for (const std::size_t each : deferred_) is_held_[each] = false;
         consumer_->ack(deferred_);
@@ -156,7 +157,8 @@ private:
         while (true) {
             while (is_held_.empty()) has_batch_.wait();
             const std::uint64_t batch = batches_;
-            // A new batch wakes it, so each batch has its first extension a whole period later.
+            // A new batch wakes this thread and restarts the wait, so a batch is first extended one
+            // full period after it was fetched.
             if (has_batch_.wait_until(sim::at(system_.elapsed() + handler_.extends_every)))
                 continue;
             for (std::size_t each = 0; batch == batches_ && each < is_held_.size(); ++each)
@@ -178,7 +180,7 @@ private:
     own::WaitingLine has_batch_;
 };
 
-/// Describes the poll whose reply has just arrived in the words of the story, and not in SQL.
+/// Describes the poll that has just returned, for explanations. Uses the story's terms and not SQL.
 void remark_on_poll(Pipeline& system, const Poll& poll, const SqlAnswer& answer) {
     std::vector<std::string> found;
     for (const std::vector<SqlValue>& fields : answer.rows) {
@@ -198,7 +200,8 @@ void poll_table(Pipeline& system, const Handler& handler,
     const Poll& poll = handler.poll;
     Interpreter interpreter(system, handler, shared);
     Interpreter::Source source;
-    // Otherwise the next poll finds the same rows, and must not come at once.
+    // Poll again without sleeping only if the steps delete or update the polled rows. Otherwise the
+    // next poll would find the same rows.
     const bool removes_rows = std::ranges::any_of(handler.steps, [&](const Step& step) {
         return step.name == poll.table && (step.verb == Verb::remove || step.verb == Verb::update);
     });
@@ -226,9 +229,9 @@ void poll_table(Pipeline& system, const Handler& handler,
     }
 }
 
-/// What the operator's plan means for one process.
+/// When one handler process starts and stops, given the story's `scale` and `deploy` operations.
 struct Shift {
-    /// Nothing if it never runs again.
+    /// Unset if the process never runs again.
     std::optional<Duration> start;
     std::optional<Duration> stop = {};
     Duration down = 1ms;
@@ -259,7 +262,8 @@ Shift shift_of(const Design& design, std::size_t handler, std::uint32_t number, 
 }  // namespace
 
 std::unique_ptr<Endpoint> make_api(Pipeline& system, const Handler& handler, std::uint32_t number) {
-    // The endpoint does not exist yet when its functions are made.
+    // The endpoint's callbacks are created before the endpoint, so they get it through this
+    // pointer.
     const auto api = std::make_shared<Endpoint*>();
     const auto start = [&system, &handler, api]() -> std::function<Endpoint::Serve()> {
         return [&system, &handler, api, shared = std::make_shared<SharedMemory>()] {
@@ -299,7 +303,8 @@ void run_handler(Pipeline& system, std::size_t index, std::uint32_t number) {
     if (!shift.stop) return;
     System::sleep_for(*shift.stop - system.elapsed());
     shared->is_stopping = true;
-    // Only Kafka must be told. Other brokers take the messages back when the connection closes.
+    // Only a Kafka consumer must leave its group explicitly. Other brokers take the messages back
+    // when the connection closes.
     const bool must_leave =
         handler.trigger == Trigger::queue && system.design.broker.kind == BrokerKind::kafka;
     const Duration deadline = system.elapsed() + grace_period;
