@@ -21,24 +21,25 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// What the story wants to know from a column.
+/// Whether the story reads the column as durations (`lengths`) or as arrival times (`instants`).
 enum class Wanted : std::uint8_t { lengths, instants };
 
-/// What a column holds, in the order of its rows.
+/// The values of a column, in row order.
 struct Times {
     enum class Are : std::uint8_t { lengths, clock_times, moments } are = Are::lengths;
     std::vector<sim::Duration> all = {};
 };
 
-/// A number of which only the others of its column tell whether it is more than a thousand.
+/// An ambiguous number such as `1.250`. Only the other numbers in its column show whether it means
+/// 1.25 or 1250.
 struct Unclear {
-    std::size_t at = 0;  ///< Among all that were read.
+    std::size_t at = 0;  ///< The index in Times::all.
     std::size_t row = 0;
     std::int64_t billionths = 0;
     char mark = '\0';
 };
 
-/// `Created At` is `created_at`.
+/// Normalizes a heading for comparison: `Created At` becomes `created_at`.
 std::string without_style(std::string_view name) {
     std::string plain;
     for (const char each : name) {
@@ -49,10 +50,10 @@ std::string without_style(std::string_view name) {
     return plain;
 }
 
-/// What logs write where there is nothing.
+/// Whether the cell has no value. Logs write `-` for that.
 bool is_nothing(std::string_view cell) { return cell.empty() || cell == "-"; }
 
-/// Below another heading this is the first value, and nobody measured it: `NaN`, `about 5`, `#N/A`.
+/// Whether the cell looks like an invalid value and not like a heading: `NaN`, `about 5`, `#N/A`.
 bool is_no_heading(std::string_view cell) {
     constexpr std::array<std::string_view, 10> without_value = {
         "nan", "inf", "infinity", "n/a", "na", "null", "nil", "none", "error", "missing"};
@@ -65,7 +66,8 @@ bool is_no_heading(std::string_view cell) {
            std::ranges::any_of(word, is_digit) || std::ranges::count(without_value, word) > 0;
 }
 
-/// Whether one of these is a word of the heading: `count` is one of `Request Count`.
+/// Whether the heading contains one of `words` as a whole word, as `Request Count` contains
+/// `count`.
 bool has_word(std::string_view heading, std::initializer_list<std::string_view> words) {
     std::string plain = "_" + without_style(heading) + "_";
     for (char& each : plain)
@@ -86,7 +88,7 @@ bool names_a_count(std::string_view heading) {
            !has_word(heading, {"id", "retry", "delivery", "attempt", "item", "token", "byte"});
 }
 
-/// The unit that a story names. Only a story can ask for days: a heading `day` means a date.
+/// Parses the story's `unit`. Unlike a heading, it can name days: the heading `day` means a date.
 std::optional<sim::Duration> unit_of_story(std::string_view text) {
     const std::string word = without_style(text);
     if (word == "d" || word == "day" || word == "days") return 24h;
@@ -106,7 +108,7 @@ bool are_evenly_spaced(const std::vector<sim::Duration>& times) {
     return true;
 }
 
-/// One column of a table, from its first number on.
+/// Finds one column of a table, and parses its values below the headings.
 class Readings {
 public:
     Readings(const Csv& table, const Column& column, const std::string& file, Wanted wanted)
@@ -171,7 +173,8 @@ public:
         return times;
     }
 
-    /// If this is a column of numbers without a unit, the only column of times beside it.
+    /// If this column holds numbers without a unit, which may be counts, returns the table's column
+    /// of times. Returns nullopt unless there is exactly one such column.
     std::optional<Readings> times_beside() const {
         if (unit_ || !first_row_of(at_) || !is_plain(at_)) return {};
         std::optional<Readings> found;
@@ -185,8 +188,8 @@ public:
         return found;
     }
 
-    /// Refuses a table with a row for each interval, such as `08:15,2400`, which would otherwise be
-    /// read as one message for each row. `times` are those of this column.
+    /// Rejects a table that seems to have a count for each interval, such as `08:15,2400`. It would
+    /// otherwise be read as one message per row. `times` are this column's values.
     void refuse_counts_beside(const std::vector<sim::Duration>& times) const {
         const bool is_regular = are_evenly_spaced(times);
         for (std::size_t column = 0; column < width(); ++column) {
@@ -194,7 +197,8 @@ public:
             const std::string name = name_of(column);
             const bool is_named_so = names_a_count(name) || names_a_rate(name);
             const bool is_metric = is_regular && !is_row_number(column);
-            // A story that names its column of times has chosen, unless both signs are there.
+            // There are two signs of a count: the heading, and evenly spaced times. One is enough
+            // to reject the table, but if the story names its column, both are needed.
             if (column_.name.empty() ? !is_named_so && !is_metric : !is_named_so || !is_metric)
                 continue;
             if (names_a_rate(name)) refuse_rate(name);
@@ -208,8 +212,9 @@ public:
         }
     }
 
-    /// Reads this column as the number of messages in the interval that begins at the time of the
-    /// row. `starts` are the values of `clock`, and an interval is the shortest gap between two.
+    /// Reads this column as the number of messages in the interval that begins at the row's time,
+    /// and spreads them evenly over that interval. `starts` are the values of the column `clock`.
+    /// An interval is as long as the shortest gap between two of them.
     std::vector<sim::Duration> spread(const Readings& clock,
                                       const std::vector<sim::Duration>& starts,
                                       std::size_t most) const {
@@ -283,7 +288,7 @@ private:
         return names_a_rate(heading) || !unit_in(heading);
     }
 
-    /// Whether the column is an id by its heading, or counts up by one.
+    /// Whether the column's heading says that it is an id, or its values count up by one.
     bool is_row_number(std::size_t column) const {
         if (has_word(name_of(column), {"id"})) return true;
         std::optional<std::int64_t> before;
@@ -295,8 +300,9 @@ private:
         return true;
     }
 
-    /// A stopwatch writes 90 seconds as `1:30`, and a spreadsheet writes 90 minutes in the same
-    /// way. `amount` is the cell read as hours and minutes.
+    /// Converts a cell such as `1:30` to a duration. A stopwatch means 90 seconds by it and a
+    /// spreadsheet 90 minutes, so the unit or the heading must decide. `amount` is the cell read as
+    /// hours and minutes.
     std::int64_t length_of_clock(std::int64_t amount, std::size_t row) const {
         const std::string_view cell = cell_at(row, at_);
         if (cell.back() == 'm' || cell.back() == 'M')
@@ -341,7 +347,7 @@ private:
                                 printable(cell_at(row, at_), 40)));
     }
 
-    /// A sum below its column is no measurement.
+    /// Rejects a summary row such as `Total` or `Average`, which is not a measurement.
     void refuse_total(std::size_t row) const {
         for (const std::string_view cell : table_.row(row).cells)
             for (const std::string_view word : {"total", "sum", "average", "mean", "summe"})
@@ -351,7 +357,8 @@ private:
                                             printable(cell, 40)));
     }
 
-    /// Some date of the column tells it, or all are the same day, and then it is no matter.
+    /// Infers whether dates start with the day or the month, from the first unambiguous date. If
+    /// all dates are ambiguous, they must be the same day, so that the order does not matter.
     DateOrder date_order() const {
         std::optional<std::size_t> unclear;
         bool is_one_day = true;
@@ -373,7 +380,7 @@ private:
 
     static std::string_view day_of(std::string_view cell) { return cell.substr(0, cell.find(' ')); }
 
-    /// Begins after the headings of an unnamed column.
+    /// Selects the column by its index, and finds its first value and its heading.
     void take(std::size_t column) {
         at_ = column;
         first_ = first_row_of(column).value();
@@ -385,7 +392,7 @@ private:
             refuse(above, not_a_time(cell));
     }
 
-    /// The nearest.
+    /// The nearest non-empty cell above `row` in the column.
     std::string_view heading_above(std::size_t row, std::size_t column) const {
         while (row-- > 0)
             if (const auto cell = cell_at(row, column); !is_nothing(cell)) return cell;
@@ -406,14 +413,16 @@ private:
         return most;
     }
 
-    /// Numbers without a unit, such as ids, are no times while others are.
+    /// Whether the column holds numbers without a unit, such as ids. Such a column is not chosen
+    /// automatically if another column holds times.
     bool is_plain(std::size_t column) const {
         const std::size_t first = first_row_of(column).value();
         return read_time(cell_at(first, column))->is == Reading::Is::plain &&
                !unit_of(heading_above(first, column));
     }
 
-    /// Shows the cell that was probably meant as a time, such as one with the name of a zone.
+    /// Reports a cell that looks like a time but cannot be parsed, such as one with a time zone
+    /// name.
     void refuse_unreadable_time() const {
         for (std::size_t row = 0; row < headings(); ++row)
             for (const std::string_view cell : table_.row(row).cells)
@@ -442,7 +451,7 @@ private:
                               names));
     }
 
-    /// By its heading, or by its number where it has none.
+    /// The column's heading, or its number (from 1) if it has no heading.
     std::string name_of(std::size_t column) const {
         const std::string_view heading = heading_above(first_row_of(column).value_or(0), column);
         return heading.empty() ? std::to_string(column + 1) : printable(heading, 40);
@@ -457,7 +466,8 @@ private:
                 heading_ = cell_at(row, column);
                 first_ = row + 1;
                 if (first_ < table_.size() && unit_named(cell_at(first_, column)))
-                    heading_ = cell_at(first_++, column);  // Units have a row of their own.
+                    // The row below the heading holds the unit.
+                    heading_ = cell_at(first_++, column);
                 if (first_ == table_.size()) refuse(row, "found nothing below the headings");
                 return;
             }
@@ -472,7 +482,7 @@ private:
                               printable(column_.name, 40), json::advice(column_.name, known)));
     }
 
-    /// What the story says, or the last word of the heading: `duration_ms`, `Wait [s]`.
+    /// The story's unit, or else the unit at the end of the heading: `duration_ms`, `Wait [s]`.
     std::optional<sim::Duration> unit_of(std::string_view heading) const {
         return column_.unit.empty() ? unit_in(heading) : unit_of_story(column_.unit);
     }
@@ -489,7 +499,8 @@ private:
             if (billionths >= 1'000'000 * billion)
                 refuse(row, fmt::format("found '{}', which is too large for a number of days",
                                         printable(cell_at(row, at_), 40)));
-            // The nine decimals that are read of a day are exact to 0.1 ms only.
+            // A number of days is parsed to nine decimals, which is accurate only to 0.1 ms. So
+            // round it to milliseconds.
             return sim::Duration(
                        std::chrono::round<std::chrono::milliseconds>(in_unit(billionths, *unit_)))
                 .count();
@@ -511,12 +522,14 @@ private:
     const std::string& file_;
     Wanted wanted_;
     std::size_t at_ = 0;
-    std::size_t first_ = 0;  ///< Row below the headings.
+    std::size_t first_ = 0;  ///< The first row below the headings.
     std::string_view heading_;
     std::optional<sim::Duration> unit_;
 };
 
-/// A log of times alone goes on after midnight: where they fall, they fall by most of a day.
+/// Handles a log that has only times of day and runs past midnight: adds a day each time the clock
+/// jumps back. If any jump back is under 12 hours, the rows are taken to be unsorted, and nothing
+/// changes.
 void add_days(std::vector<sim::Duration>& times) {
     constexpr sim::Duration half_a_day = std::chrono::hours{12};
     for (std::size_t at = 1; at < times.size(); ++at)
@@ -530,7 +543,7 @@ void add_days(std::vector<sim::Duration>& times) {
     }
 }
 
-/// In the order of the rows.
+/// The column's values as points in time, in row order.
 std::vector<sim::Duration> instants_of(const Readings& readings) {
     Times times = readings.all();
     if (times.are == Times::Are::clock_times) add_days(times.all);

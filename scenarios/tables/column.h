@@ -8,19 +8,21 @@
 
 namespace redeliver::scenarios::tables {
 
-/// Which numbers of a table are meant.
+/// Selects the column of a table to read, and the unit of its numbers.
 struct Column {
-    std::string name = {};  ///< As its heading says, or its number from 1; empty for the only one.
-    std::string unit = {};  ///< Of plain numbers; empty where the heading says it.
+    /// The column's heading, or its number from 1. If empty, the only column of times is used.
+    std::string name = {};
+    /// The unit of numbers that have none. If empty, the heading must name it.
+    std::string unit = {};
 };
 
-/// How long each row says that something took. Throws BadInput, naming the line.
+/// Reads the column as one duration per row. Throws BadInput with the line of an invalid cell.
 std::vector<sim::Duration> lengths_in(const Csv& table, const Column& column,
                                       const std::string& file);
 
-/// When each row happened, since the first, in ascending order. If `column` names a column of
-/// counts, each row stands for that many instants, spread evenly over its interval. Throws
-/// BadInput, also where the counts add up to more than `most`.
+/// Reads the column as arrival times, sorted and relative to the earliest. If `column` names a
+/// column of counts, each row yields that many times, spread evenly over the row's interval. Throws
+/// BadInput on invalid input, or if the counts add up to more than `most`.
 std::vector<sim::Duration> instants_in(const Csv& table, const Column& column,
                                        const std::string& file, std::size_t most);
 

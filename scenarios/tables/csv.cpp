@@ -1,4 +1,4 @@
-// Source: RFC 4180, and what spreadsheets make of it.
+// Parses CSV as in RFC 4180, and the variants that spreadsheets write.
 
 #include "scenarios/tables/csv.h"
 
@@ -16,7 +16,9 @@ namespace {
 constexpr std::string_view utf8_mark = "\xef\xbb\xbf";
 constexpr char no_separator = '\0';
 
-/// Of UTF-16, which Windows calls Unicode. What is beyond ASCII only matters to names of columns.
+/// Converts UTF-16, which Windows calls "Unicode", to UTF-8. Returns nullopt if the text has no
+/// UTF-16 byte-order mark. Surrogate pairs are not combined, because non-ASCII text matters only in
+/// column names.
 std::optional<std::string> from_utf16(std::string_view text) {
     const bool is_little = text.starts_with("\xff\xfe");
     if (!is_little && !text.starts_with("\xfe\xff")) return {};
@@ -52,7 +54,7 @@ bool is_digits(std::string_view text) {
            std::ranges::all_of(text, [](char each) { return each >= '0' && each <= '9'; });
 }
 
-/// `0,25`: two cells, or one with a decimal comma.
+/// Whether the row looks like `0,25`, which could be two cells or one number with a decimal comma.
 bool has_ambiguous_comma(const Csv::Row& row) {
     return row.cells.size() == 2 && is_digits(row.cells[0]) && is_digits(row.cells[1]);
 }
@@ -61,8 +63,8 @@ bool may_be_one_number(const Csv::Row& row) {
     return has_ambiguous_comma(row) || (row.cells.size() == 1 && is_digits(row.cells[0]));
 }
 
-/// Whichever of the two that no number has is in most of the first lines: one may stand in
-/// somebody's text as well.
+/// Guesses the separator: a semicolon or a tab if it occurs in at least half of the first lines, or
+/// else a comma. One occurrence is not enough, because it may be part of a cell's text.
 char separator_in(std::string_view text) {
     std::string_view beginning = text.substr(0, 1u << 14);
     std::size_t lines = 0;
@@ -80,7 +82,8 @@ char separator_in(std::string_view text) {
     return 2 * with_tab >= lines && with_tab > 0 ? '\t' : ',';
 }
 
-/// Behind the cell that begins here with a quotation mark; two of them stand for one.
+/// Finds the closing quote of the cell whose text starts at `begin`. A doubled quote is an escaped
+/// quote. Returns npos if the cell is not closed.
 std::size_t end_of_quote(std::string_view text, std::size_t begin) {
     std::size_t end = text.find('"', begin);
     while (end != std::string_view::npos && text.substr(end + 1, 1) == "\"")
@@ -99,7 +102,7 @@ Csv::Csv(std::string text, const std::string& file, std::size_t most_rows)
             "found a workbook or a compressed file, wanted is a table as plain text: save "
             "it as CSV");
     if (auto converted = from_utf16(text_)) text_ = *std::move(converted);
-    // As old Macs ended lines, and some programs still do.
+    // Classic Mac OS ended lines with a lone CR, and some programs still do.
     if (text_.find('\n') == std::string::npos) std::ranges::replace(text_, '\r', '\n');
     std::string_view whole = text_;
     if (whole.starts_with(utf8_mark)) whole.remove_prefix(utf8_mark.size());
@@ -129,7 +132,8 @@ void Csv::refuse_unclear_commas(std::string_view text, std::uint32_t line) {
                        "found two numbers with a comma between them, which may be one with a "
                        "decimal comma; save the table with semicolons, or with a heading");
     if (row(first - 1).cells.size() > 1) return;
-    read_rows(text, line, no_separator);  // The heading is of one column.
+    // The heading has only one cell, so the commas are decimal commas.
+    read_rows(text, line, no_separator);
 }
 
 void Csv::read_rows(std::string_view text, std::uint32_t line, char separator) {
@@ -144,7 +148,7 @@ void Csv::read_rows(std::string_view text, std::uint32_t line, char separator) {
             std::size_t begin = at;
             std::size_t end = std::string_view::npos;
             while (at < text.size() && text[at] == ' ') ++at;
-            if (at < text.size() && text[at] == '"') {  // Line ends within it are its own.
+            if (at < text.size() && text[at] == '"') {  // A quoted cell may contain line breaks.
                 begin = at + 1;
                 end = end_of_quote(text, begin);
                 if (end == std::string_view::npos)

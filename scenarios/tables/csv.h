@@ -9,27 +9,28 @@
 
 namespace redeliver::scenarios::tables {
 
-/// A table of text, as people save it from a spreadsheet or a database.
+/// A parsed CSV file, as exported from a spreadsheet or a database.
 class Csv {
 public:
     struct Row {
         std::uint32_t line = 1;
-        std::span<const std::string_view> cells;  ///< Without blanks and quotes around them.
+        std::span<const std::string_view> cells;  ///< Without surrounding whitespace and quotes.
     };
-    /// Titles and headings above the first number.
+    /// The first value of a column must be within this many rows, which allows for titles and
+    /// headings.
     static constexpr std::size_t most_headings = 10;
     static constexpr std::size_t any_number =
         std::numeric_limits<std::size_t>::max() - most_headings;
 
-    /// Cells may be parted by semicolons, tabs or commas; a byte-order mark, UTF-16 and a first
-    /// line that names the separator are no matter. Throws BadInput where nothing is in it, where
-    /// commas may part cells or digits, and where more than `most_rows` stand below the headings:
-    /// then the rest of the text is not even looked at.
+    /// Parses `text`, whose cells may be separated by semicolons, tabs or commas. Accepts a
+    /// byte-order mark, UTF-16, and a first line such as `sep=;`. Throws BadInput if the table is
+    /// empty, or if a comma could be either a separator or a decimal comma. Also throws, without
+    /// parsing the rest, once there are more than `most_rows` plus `most_headings` rows.
     Csv(std::string text, const std::string& file, std::size_t most_rows = any_number);
     Csv(const Csv&) = delete;
     Csv& operator=(const Csv&) = delete;
 
-    /// Without empty ones.
+    /// The number of rows, not counting empty ones.
     std::size_t size() const { return rows_.size(); }
     Row row(std::size_t number) const {
         const std::size_t end =
@@ -49,7 +50,7 @@ private:
 
     std::string file_;
     std::size_t most_rows_;
-    std::string text_;  ///< What the cells refer to.
+    std::string text_;  ///< The buffer that `cells_` points into.
     std::vector<std::string_view> cells_;
     std::vector<Beginning> rows_;
 };

@@ -25,7 +25,7 @@ constexpr std::array units = {
     NamedUnit{"m", 1min},   NamedUnit{"min", 1min},   NamedUnit{"minutes", 1min},
     NamedUnit{"h", 1h},     NamedUnit{"hours", 1h}};
 
-/// Takes text from the front, and keeps to itself what does not fit.
+/// Consumes tokens from the front of a text. `take` and `number` consume nothing if they fail.
 class Scanner {
 public:
     explicit Scanner(std::string_view text) : text_(text) {}
@@ -40,7 +40,7 @@ public:
     void take_blanks() {
         while (take(' ')) {}
     }
-    /// A whole number of so many digits.
+    /// Reads a whole number that has between `least` and `most` digits.
     std::optional<std::int64_t> number(std::size_t least, std::size_t most) {
         std::size_t digits = 0;
         while (digits < text_.size() && text_[digits] >= '0' && text_[digits] <= '9') ++digits;
@@ -51,7 +51,8 @@ public:
         text_.remove_prefix(digits);
         return value;
     }
-    /// What follows on a point or a comma, in billionths; 0 where neither does.
+    /// Reads a decimal point or comma and its digits, in billionths. Returns 0 if neither comes
+    /// next, and nullopt if the digits are missing.
     std::optional<std::int64_t> fraction() {
         if (text_.empty() || (text_.front() != '.' && text_.front() != ',')) return 0;
         text_.remove_prefix(1);
@@ -73,7 +74,7 @@ private:
 
 char lower(char each) { return each >= 'A' && each <= 'Z' ? static_cast<char>(each + 32) : each; }
 
-/// Whatever the case of its letters.
+/// Whether `text` starts with `word`, ignoring the case of `text`. `word` must be in lower case.
 bool begins_with(std::string_view text, std::string_view word) {
     if (text.size() < word.size()) return false;
     for (std::size_t at = 0; at < word.size(); ++at)
@@ -81,7 +82,7 @@ bool begins_with(std::string_view text, std::string_view word) {
     return true;
 }
 
-/// `08:15`, `08:15:30.5`, and what may follow on them.
+/// Reads a time such as `08:15` or `08:15:30.5`, with an optional AM or PM.
 std::optional<sim::Duration> clock_time(Scanner& scanner) {
     const auto hours = scanner.number(1, 3);
     if (!hours || !scanner.take(':')) return {};
@@ -102,14 +103,16 @@ std::optional<sim::Duration> clock_time(Scanner& scanner) {
     return time + (is_afternoon ? 12h : 0h) - (*hours == 12 ? 12h : 0h);
 }
 
-/// Skips `UTC` or `GMT`. Other names of zones are not unique: `IST` is used in three countries.
+/// Skips `UTC` or `GMT`. Other zone names are not supported because they are ambiguous: `IST` is
+/// used in three countries.
 void skip_utc(Scanner& scanner) {
     scanner.take_blanks();
     if (begins_with(scanner.rest(), "utc") || begins_with(scanner.rest(), "gmt"))
         scanner = Scanner(scanner.rest().substr(3));
 }
 
-/// `Z`, `UTC`, `+01:00`, `+0100`, `GMT+0100`, or nothing.
+/// Reads a time zone, and returns its offset from UTC: `Z`, `UTC`, `+01:00`, `+0100` or `GMT+0100`.
+/// A missing zone means UTC.
 std::optional<sim::Duration> zone(Scanner& scanner) {
     skip_utc(scanner);
     if (scanner.take('Z') || scanner.is_at_end()) return 0s;
@@ -123,7 +126,7 @@ std::optional<sim::Duration> zone(Scanner& scanner) {
     return (is_east ? 1 : -1) * (*hours * 1h + *minutes * 1min);
 }
 
-/// `Jan`, `january`: from 1.
+/// Reads a month's name, such as `Jan` or `january`, and returns its number from 1.
 std::optional<std::int64_t> month_named(Scanner& scanner) {
     constexpr std::array<std::string_view, 12> months = {
         "january", "february", "march",     "april",   "may",      "june",
@@ -144,7 +147,7 @@ struct Date {
     std::int64_t day = 0;
 };
 
-/// `5 Jan 2026`, `05-Jan-2026`, after the day.
+/// Reads the rest of a date such as `5 Jan 2026` or `05-Jan-2026`, whose day is already read.
 std::optional<Date> date_with_a_name(Scanner& scanner, std::int64_t day) {
     const bool has_lines = scanner.take('-');
     scanner.take_blanks();
@@ -156,7 +159,7 @@ std::optional<Date> date_with_a_name(Scanner& scanner, std::int64_t day) {
     return Date{*year, *month, day};
 }
 
-/// `05/01/2026`, after the first number.
+/// Reads the rest of a date such as `05/01/2026`, whose first number and slash are already read.
 std::optional<Date> slashed_date(Scanner& scanner, std::int64_t first, DateOrder order) {
     const auto second = scanner.number(1, 2);
     if (!second || !scanner.take('/')) return {};
@@ -185,7 +188,7 @@ std::optional<Date> date(Scanner& scanner, DateOrder order) {
     return Date{*first, *month, *last};
 }
 
-/// Since 1970.
+/// The time from 1970 to the start of the date. Returns nullopt for an invalid or earlier date.
 std::optional<sim::Duration> midnight_of(const Date& date) {
     const std::chrono::year_month_day day{std::chrono::year{static_cast<int>(date.year)},
                                           std::chrono::month{static_cast<unsigned>(date.month)},
@@ -227,7 +230,8 @@ std::optional<Reading> plain_or_length(std::string_view cell) {
         return Reading{.is = Reading::Is::length,
                        .amount = (*whole * *unit + in_unit(*fraction, *unit)).count()};
     }
-    // Beyond nine digits a number is a moment: seconds, or a fraction of them, since 1970.
+    // A number with ten or more digits is a Unix timestamp. Its size shows whether it counts
+    // seconds, milliseconds, microseconds or nanoseconds.
     std::int64_t digits = *whole;
     constexpr std::int64_t epoch_seconds = billion;
     if (digits < epoch_seconds) {
@@ -248,7 +252,8 @@ std::optional<Reading> plain_or_length(std::string_view cell) {
     return Reading{.is = Reading::Is::moment, .amount = microseconds};
 }
 
-/// Beyond the digits of a cell: a blank of any kind, or another letter that parts thousands.
+/// Consumes a possible thousands separator from `rest` and returns it: a comma, a point, an
+/// apostrophe, or ' ' for any kind of space. Returns '\0' if there is none.
 char thousands_mark(std::string_view& rest) {
     for (const std::string_view blank : {" ", "\xc2\xa0", "\xe2\x80\xaf", "\xe2\x80\x89"})
         if (rest.starts_with(blank)) {
@@ -262,8 +267,8 @@ char thousands_mark(std::string_view& rest) {
     return mark;
 }
 
-/// `8,306.32`, `8.306,32`, `8 306,32`, `1.234.567`: whatever parts thousands is there several
-/// times, or cannot be a point.
+/// Parses a number with thousands separators: `8,306.32`, `8.306,32`, `8 306,32` or `1.234.567`.
+/// Returns nullopt for `1.250`, whose only separator could be a decimal point.
 std::optional<Reading> grouped_number(std::string_view cell) {
     Scanner scanner(cell);
     const auto first = scanner.number(1, 3);
@@ -300,7 +305,7 @@ std::optional<Reading> grouped_number(std::string_view cell) {
         .amount = whole * billion + fraction, .thousands = thousands, .has_decimals = has_decimals};
 }
 
-/// `8.30632E+03`, as spreadsheets write what does not fit in a cell.
+/// Parses scientific notation such as `8.30632E+03`, which spreadsheets write for long numbers.
 std::optional<Reading> scientific_number(std::string_view cell) {
     const std::size_t mark = cell.find_first_of("eE");
     if (mark == std::string_view::npos || mark == 0) return {};
