@@ -5,8 +5,9 @@
 
 namespace redeliver::own {
 
-/// Lets a setting choose between brokers. Declare all of them, always in the same order, and then
-/// construct only the chosen one. Reports know the steps and faults of all.
+/// Declares a kind of broker without creating it, so that a setting can choose between brokers.
+/// Declare all candidates, always in the same order, and then construct only the chosen one.
+/// Reports then know the steps and faults of every candidate.
 void declare_part(System& system, const model::PartInfo& part);
 
 }  // namespace redeliver::own

@@ -16,7 +16,7 @@ namespace redeliver::own {
 /// Hands the messages of a story's workload to their sender, each at its time.
 class ArrivalFeed {
 public:
-    /// A message that the story describes further.
+    /// A message to which the story gives a `content`, such as poison, or a `work_time`.
     struct Special {
         model::Content content = model::Content::healthy;
         std::uint8_t failures_left = 0;
@@ -29,10 +29,12 @@ public:
         return found == special_.end() ? nullptr : &found->second;
     }
 
-    /// Enters the messages in `inputs`, as subjects of this series. They must outlive the feed.
+    /// Registers the messages in `inputs`, with ids from `series`. `messages` must outlive the
+    /// feed.
     void plan(std::span<const scenarios::Message> messages, std::uint32_t series,
               properties::Inputs& inputs);
-    /// The sender has booted. It has not sent the message that it had when it crashed.
+    /// Call this whenever the sender boots. A message that it was sending when it crashed counts as
+    /// not sent, so `next` returns it again.
     void restart(sim::NodeId sender);
     /// See System::next_arrival.
     std::optional<Arrival> next(sim::Process& self);

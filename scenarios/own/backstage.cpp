@@ -19,9 +19,9 @@ namespace redeliver::own {
 namespace {
 
 thread_local Backstage* being_made = nullptr;
-thread_local std::vector<Backstage*> on_stage;  // Those whose trials can run on this thread.
+thread_local std::vector<Backstage*> on_stage;  // The live trials of this thread.
 
-/// What an exception that nobody catches is noted as.
+/// The event name under which an uncaught exception is recorded.
 constexpr std::string_view thrown = "throws";
 
 constexpr const char* one_source =
@@ -109,8 +109,9 @@ Duration Backstage::longest_lag(std::string_view server) const {
 
 namespace {
 
-/// What `body` throws, if anything. It is not inlined, because WebAssembly would then count the
-/// caller's code as part of the `catch`, where no process may wait.
+/// Runs `body`, and returns the text of the exception that it throws, if any. Not inlined:
+/// WebAssembly would then count the caller's code as part of the `catch`, where no process may
+/// block.
 [[gnu::noinline]] std::optional<std::string> exception_of(const std::function<void()>& body) {
     try {
         body();
@@ -240,7 +241,8 @@ std::uint64_t& Backstage::add_rare_path(std::string name, std::string meaning) {
     return paths_.emplace_back();
 }
 
-/// The same message may well come again, but three that differ have names of their own.
+/// Throws if three or more different messages all have the same name and there is no other name. A
+/// repeated message is fine, but this pattern means that the first field is not an id.
 void Backstage::look_at_keys() const {
     if (by_key_.size() != 1 || contents_.size() < 3) return;
     throw std::logic_error(
@@ -380,7 +382,8 @@ void Backstage::observe(const sim::Step& step) {
     if (retry_loops_.is_progress(step, meaning)) last_progress_ = step.at;
     if (step.kind == model::WorkStarted::kind || step.kind == model::WorkFinished::kind)
         return observe_work(step);
-    // An arrival reads as accepted in reports, but no broker has acknowledged anything yet.
+    // Reports show an arrival as "accepted", but for promises it is only sent: no broker has
+    // acknowledged it yet.
     if (step.kind == model::MessageArrived::kind) return promises_.on_sent(step.subject);
     if (meaning != model::Meaning::none)
         promises_.on_broker(meaning, {step.number, step.at, step.subject});

@@ -23,14 +23,14 @@ namespace redeliver::own {
 /// The node that sends the messages, unless the system names another.
 inline constexpr std::string_view outside = "outside";
 
-/// What the constructor of a system said.
+/// Everything that the constructor of a system has declared.
 struct Declared {
     std::vector<scenarios::Member> members;
     std::vector<const model::PartInfo*> parts;
     std::vector<std::string> selectors;
     std::vector<DeclaredSetting> settings;
-    std::vector<std::string> messages;  ///< What each is about, from number 1 on.
-    /// Instead of those: the prefix of the messages of the story's workload.
+    std::vector<std::string> messages;  ///< The names of the messages. Message 1 is at index 0.
+    /// Set instead of `messages` if the story's workload supplies them: the prefix of their names.
     std::optional<std::string> workload;
     std::vector<properties::PromiseInfo> promises;
     std::vector<std::string_view> totals;
@@ -41,17 +41,18 @@ struct Declared {
     std::optional<scenarios::Capacity> capacity;
 };
 
-/// What became of a row of the database.
+/// How a committed row of the database has changed.
 enum class RowChange : std::uint8_t {
     inserted,
     updated,
     deleted,
-    lost,      ///< The database has lost its INSERT,
-    reverted,  ///< its UPDATE,
-    restored   ///< or its DELETE.
+    lost,      ///< The database has lost the row's INSERT.
+    reverted,  ///< The database has lost an UPDATE, so the row has an older value again.
+    restored   ///< The database has lost the row's DELETE, so the row is back.
 };
 
-/// One trial of a redeliver::System: the world that it is made in, and what it is promised.
+/// The context of one trial of a redeliver::System. It owns the simulated world, the user's System
+/// object, the messages and the promises. Most methods of System forward to this class.
 class Backstage final : public scenarios::Deployment, private sim::StepSink {
 public:
     using Make = std::function<std::unique_ptr<System>()>;
@@ -60,19 +61,21 @@ public:
     struct KnownEvent {
         bool is_met = false;
         PromiseBook::Channel channel = 0;
-        sim::Name type = sim::Name::none;  ///< Interned when the first is stored.
+        /// Interned when the first event of this type is stored.
+        sim::Name type = sim::Name::none;
     };
 
-    /// The scenario and the plan must outlive it, and so must `known`: what the system declares
-    /// with the scenario's settings. Without that it is only made to find this out.
+    /// `known` is what the system declares under the scenario's settings. Pass null to construct
+    /// the system only to collect those declarations. The scenario, the plan and `known` must
+    /// outlive this object.
     Backstage(const Make& make, const scenarios::Scenario& scenario, const scenarios::Plan& plan,
               std::uint64_t seed, sim::StackPool& stacks, sim::World::Budget budget,
               const Declared* known);
     ~Backstage() override;
 
-    /// The one whose system is being made; throws std::logic_error outside of that.
+    /// The Backstage whose System is being constructed. Throws std::logic_error at any other time.
     static Backstage& current();
-    /// The one in whose trial this process runs.
+    /// The Backstage of the trial in which this process runs.
     static Backstage& of(const sim::Process& process);
 
     sim::World& world() override { return world_; }
@@ -89,23 +92,24 @@ public:
 
     // For the system and its parts.
 
-    /// Runs code of the system. An exception that nobody catches ends its process, as it would in
-    /// life, and breaks a promise that every system makes.
+    /// Runs the user's code. An uncaught exception kills the process, as it would in production,
+    /// and violates the promise `nobody_throws`, which every system has.
     void run(sim::Process& self, const std::function<void()>& body);
-    /// Another process of the node that calls this, which runs such code.
+    /// Starts another process on the caller's node, and passes `body` to `run` there.
     static void spawn(std::function<void()> body);
 
     sim::NodeId add_node(sim::NodeSpec spec, scenarios::Role role,
                          const model::Part* part = nullptr);
-    /// Promises may be about the rows of this table. Tables are numbered in this order, from 0.
+    /// Registers a table, so that promises can count its rows. Tables are numbered from 0, in the
+    /// order of these calls.
     void add_table(const std::string& name);
-    /// `value` stands for the event in promises that look at it.
+    /// See System::counts_as. `value` is the event object that `at_every` checks get for each row.
     void count_rows(std::string_view table, const EventKind& kind, const void* value);
     /// A new row of this table means that its message is accepted.
     void accept_rows(std::string_view table);
     /// The event that a new row of this table counts as. Empty if there is none.
     std::string_view event_of_rows(std::size_t table) const;
-    /// Of the failovers that this trial may have.
+    /// The longest replica lag among this trial's planned failovers of `server`.
     Duration longest_lag(std::string_view server) const;
     void declare(DeclaredSetting setting) { declared_.settings.push_back(std::move(setting)); }
     /// Null if the setting has its default.
@@ -117,16 +121,16 @@ public:
     void count_rebalances_with(std::function<std::uint64_t()> count) {
         count_rebalances_ = std::move(count);
     }
-    /// For a system in which a message has several pieces of work.
+    /// Replaces the built-in count of repeated work, which assumes one piece of work per message.
     void count_repeated_work_with(std::function<std::uint64_t()> count) {
         count_repeated_work_ = std::move(count);
     }
-    /// See Judged::covered. The system gives it its size.
+    /// One flag for each coverage point; see Judged::covered. The system must resize the vector.
     std::vector<std::uint8_t>& covered() { return covered_; }
     /// From now on, the promises treat the message as one that can never succeed.
     void count_as_poison(MessageId message) { inputs_.messages[message].always_fails = true; }
     void hide_fields(std::vector<std::string> fields) { hidden_fields_ = std::move(fields); }
-    /// Null unless the steps of this trial are kept.
+    /// The recording to add remarks to. Null unless the steps of this trial are recorded.
     model::Recording* annotated() { return annotated_; }
     const scenarios::Plan& plan() const { return plan_; }
     /// The longest `work_time` of a message in the plan.
@@ -136,39 +140,42 @@ public:
     Refusal refusal(std::string_view setting, std::string_view why) const;
     void wait_for(Duration time);
     void delays_work_by(Duration time);
-    /// `says` is all that is in it, where that is known.
+    /// Declares a message called `about`. `says` is its full content, if the caller knows it.
     void add_message(const std::string& about, std::function<void()> send, std::string says = {});
     void add_workload(std::string prefix, std::string sender, std::function<void()> body);
     bool has_workload() const { return static_cast<bool>(send_workload_); }
     std::optional<Arrival> next_arrival(sim::Process& self);
     std::uint64_t& add_total(std::string name);
     std::uint64_t& add_rare_path(std::string name, std::string meaning);
-    /// Throws std::logic_error if another type has the same name, without its scope.
+    /// Registers an event type. Throws std::logic_error if another type has the same unqualified
+    /// name.
     KnownEvent& meet(const EventKind& kind);
-    /// An actor claims messages that have been idle for so long.
+    /// Notes that an actor claims messages once they have been idle for `patience`. The referee
+    /// waits for such claims.
     void note_patience(Duration patience) { claim_thresholds_.insert(patience); }
     void add_promise(const PromiseTerms& terms);
     PromiseBook& promises() { return promises_; }
     const properties::Inputs& inputs() const { return inputs_; }
 
-    /// Records a step of the process that runs. The moment has no step if that process is dying.
+    /// Records an event as a step of the current process. If that process is dying, nothing is
+    /// recorded and the result has no step.
     Moment note(std::string_view event, const std::optional<std::string>& about,
                 const std::string& says);
-    /// The same for an event that is kept as its bytes. It also shows `value` to the promises.
+    /// Like `note`, for an event that is stored as raw bytes. Also passes `value` to the promises.
     void store(const EventKind& kind, MessageId about, model::Stored stored, const void* value);
     void note_decision(std::string_view setting, MessageId about);
-    /// Of what is about nothing, none.
+    /// The subject with this name, or Subject::none if there is no name.
     sim::Subject subject(const std::optional<std::string>& about) {
         return about ? world_.subject(*about) : sim::Subject::none;
     }
     /// The message of this name, if there is one.
     std::optional<sim::Subject> message(std::string_view about) const;
-    /// Shows the promises a change of a row, which has been recorded as this step.
+    /// Passes a row change to the promises. The caller has already recorded it, at `moment`.
     void note_row(std::size_t table, RowChange change, const Moment& moment);
 
     // For the referee.
 
-    /// When anything last happened about a message, other than an endless retry.
+    /// The time of the last step about any message. Steps of an endless retry do not count.
     sim::Instant last_progress() const { return last_progress_; }
     std::uint64_t sent() const { return has_workload() ? arrivals_.sent() : sent_; }
     bool is_claim_threshold(Duration time) const { return claim_thresholds_.contains(time); }
@@ -202,15 +209,16 @@ private:
 
     void look_at_keys() const;
     void add_sender();
-    /// `use` says what names the table, for the error if there is none.
+    /// Throws if there is no such table. `use` starts the error message, and says what needs the
+    /// table.
     Table& table_named(std::string_view name, std::string_view use);
-    /// Its place among the declared settings. `call` is for the error if there is none.
+    /// The index of a declared setting. Throws if there is none, and mentions `call` in the error.
     std::size_t setting_named(std::string_view name, std::string_view call) const;
     void plan_messages();
     void observe(const sim::Step& step) override;
     void observe_work(const sim::Step& step);
     void send_named_messages(sim::Process& self);
-    /// Null if the process that runs is dying.
+    /// The current process, or null if it is dying. Throws if no process is running.
     static sim::Process* recorder_of(std::string_view event);
 
     const scenarios::Scenario& scenario_;
@@ -221,7 +229,7 @@ private:
     std::vector<const model::Part*> parts_;
     model::StepTable kinds_;
     std::vector<Table> tables_;
-    std::vector<model::Chose> decisions_;  // By setting, from its first decision on.
+    std::vector<model::Chose> decisions_;  // By setting index. Filled in at the first decision.
 
     std::vector<NamedMessage> messages_;
     std::map<std::string, sim::Subject, std::less<>> by_key_;  // Named messages only.

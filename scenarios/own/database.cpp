@@ -27,7 +27,8 @@ const SqlValue& SqlAnswer::at(std::size_t row, std::string_view column) const {
     return rows[row][static_cast<std::size_t>(found - columns.begin())];
 }
 
-/// What a client shares with its copies. Processes of one node may share it too.
+/// The connection behind a DatabaseClient and its copies. Several processes of one node may share
+/// it.
 class DatabaseConnection {
 public:
     DatabaseConnection(sim::Process& self, own::DatabaseServer& server, Duration timeout)
@@ -142,8 +143,9 @@ private:
     sim::ConnectionId connection_;
     Duration timeout_;
     bool is_in_transaction_ = false;
-    bool is_cut_off_ = false;                  // In the middle of a transaction.
-    sim::Subject about_ = sim::Subject::none;  // What a transaction is about, COMMIT as well.
+    bool is_cut_off_ = false;  // The connection was lost in the middle of a transaction.
+    // The message that the open transaction is about. Its COMMIT is attributed to that message too.
+    sim::Subject about_ = sim::Subject::none;
 };
 
 Outcome<SqlAnswer> DatabaseClient::query(std::string_view sql,

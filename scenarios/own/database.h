@@ -12,7 +12,7 @@
 #include "scenarios/own/redis.h"
 #include "scenarios/own/system.h"
 
-/// A PostgreSQL for a system of one's own, and a client that sends it SQL.
+/// A simulated PostgreSQL server for a redeliver::System, and a client that sends it SQL.
 namespace redeliver {
 
 namespace own {
@@ -24,19 +24,19 @@ using SqlValue = model::database::Value;
 
 /// What the server answered to a statement.
 struct SqlAnswer {
-    std::string error;           ///< `23505 unique_violation`; empty where all is well.
+    std::string error;           ///< Such as `23505 unique_violation`. Empty on success.
     std::uint64_t affected = 0;  ///< Rows that were inserted, selected, changed or deleted.
     std::vector<std::string> columns = {};
     std::vector<std::vector<SqlValue>> rows = {};
 
     bool ok() const { return error.empty(); }
-    /// Of the row of this number, from 0 on.
+    /// The value of `column` in a result row. Rows are numbered from 0.
     const SqlValue& at(std::size_t row, std::string_view column) const;
 };
 
 /// What the server answered to a batch.
 struct BatchAnswer {
-    std::string error;  ///< Of the statement that ended the batch; empty if all succeeded.
+    std::string error;  ///< The error that stopped the batch. Empty if all statements succeeded.
     /// For each statement that succeeded, the number of rows that it affected.
     std::vector<std::uint64_t> affected = {};
 
@@ -53,40 +53,47 @@ struct DatabaseOptions {
 
 class DatabaseConnection;
 
-/// A connection of the actor that made it, one statement at a time. Copies share it.
+/// A connection from one actor to the database. It runs one statement at a time. Copies of a client
+/// share the connection.
 class DatabaseClient {
 public:
     explicit DatabaseClient(std::shared_ptr<DatabaseConnection> connection)
         : connection_(std::move(connection)) {}
 
-    /// Blocks until the fate of the statement is known; `parameters` are those of $1, $2 and so on.
-    /// An error of the server has *arrived*. A connection that is lost within a transaction refuses
-    /// what follows up to its COMMIT or ROLLBACK, or the next BEGIN: the server has rolled back, or
-    /// will.
+    /// Runs one statement. `parameters` are the values of $1, $2 and so on. Blocks until the reply
+    /// arrives, or the request is refused or lost. An SQL error is a reply too, so check both
+    /// `arrived()` and `ok()`.
+    ///
+    /// If the connection is lost inside a transaction, the server rolls it back. The client then
+    /// refuses all statements up to and including the COMMIT or ROLLBACK, or until the next BEGIN.
     Outcome<SqlAnswer> query(std::string_view sql, std::initializer_list<SqlValue> parameters = {});
     /// Runs an INSERT, UPDATE or DELETE once for each group of parameters, in one request, like
-    /// JDBC's executeBatch. It can wait for locks in the middle, and stops at the first error.
-    /// Faults address it by its first message. Throws std::logic_error outside a transaction.
+    /// JDBC's executeBatch. The batch can wait for locks in the middle, and stops at the first
+    /// error. To inject a fault into it, name the first message in the batch. Throws
+    /// std::logic_error outside a transaction.
     Outcome<BatchAnswer> execute_batch(std::string_view sql, std::span<const SqlValue> parameters);
 
 private:
     std::shared_ptr<DatabaseConnection> connection_;
 };
 
-/// The server, on a node called `postgres`. A system has one at most. What a row is about is the
-/// first of its fields that is the key of a message, or else its first field.
+/// The database server, on a node called `postgres`. A system can have only one.
+///
+/// Promises attribute a row to the first message whose name appears as one of the row's values. If
+/// no value names a message, the row's first value is its subject.
 class Database {
 public:
-    /// `tables` creates them: `CREATE TABLE payments (order_id text PRIMARY KEY, cents bigint)`.
+    /// `tables` is the schema: `CREATE TABLE payments (order_id text PRIMARY KEY, cents bigint)`.
     Database(System& system, std::string_view tables, const DatabaseOptions& options = {});
     ~Database();
     Database(const Database&) = delete;
     Database& operator=(const Database&) = delete;
 
-    /// For the actor that calls this.
+    /// Creates a client for the calling actor.
     DatabaseClient client(Duration timeout = std::chrono::seconds{1});
 
-    /// All rows that are committed: for promises, not for actors.
+    /// Reads all committed rows directly, without a simulated request. Use it in promises, not in
+    /// actors.
     SqlAnswer committed(std::string_view table) const;
 
     own::DatabaseServer& server() { return *server_; }

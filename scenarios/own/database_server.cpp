@@ -17,14 +17,15 @@ namespace database = model::database;
 
 namespace {
 
-/// What can be done to each table.
+/// Each table has one operation for each of these verbs.
 constexpr std::array<std::string_view, 4> verbs = {"INSERT", "SELECT", "UPDATE", "DELETE"};
 
-/// How each RowChange reads in front of `row in payments`.
+/// For each RowChange, the word that a timeline puts before `row in payments`.
 constexpr std::array<std::string_view, 6> row_changes = {"",      "changed ", "deleted ",
                                                          "lost ", "older ",   "older "};
 
-/// Keeps what a crash or a failover can take back, for any fault may be tried.
+/// Configures the server to keep enough history to undo the commits that a crash or a failover can
+/// lose, because a trial may inject either fault.
 database::Configuration forgetful_server(const Backstage& backstage, std::size_t connections) {
     database::Configuration configuration;
     configuration.connection_limit = connections;
@@ -91,7 +92,7 @@ void DatabaseServer::report(const database::Event& event) {
             },
             [&](const database::Forgotten& forgotten) { forget(forgotten); },
             [&](const database::RolledBack& rolled_back) { report_rollback(rolled_back); },
-            [](const auto&) {}},  // Waits, commits and absorbed rows show in what is answered.
+            [](const auto&) {}},  // Lock waits, commits and ON CONFLICT skips show in the replies.
         event);
 }
 
@@ -103,7 +104,8 @@ void DatabaseServer::forget(const database::Forgotten& forgotten) {
 
 void DatabaseServer::note(RowChange change, database::TableId id, database::RowView row) {
     const std::optional<sim::Subject> message = message_in(row);
-    // Fingerprints of systems with named messages include the first field as a subject in any case.
+    // Without a workload, the first field is interned as a subject even if a message was found.
+    // Trial fingerprints depend on that.
     const sim::Subject about = message && backstage_.has_workload()
                                    ? *message
                                    : message.value_or(world().subject(column_text(row.front())));

@@ -17,12 +17,12 @@
 
 namespace redeliver::own {
 
-/// The database of a system of one's own. Whatever is committed to its tables is told as steps, and
-/// counts for promises about rows.
+/// The server behind redeliver::Database. It records every committed row change as a step, and
+/// passes it to the promises about rows.
 class DatabaseServer final : public model::DatabaseService {
 public:
-    /// Sees each committed change after its step. The row is as the change has left it, or the one
-    /// that is gone.
+    /// Called for each committed change, after its step is recorded. `row` is the row after the
+    /// change, or the removed row if it was deleted or lost.
     using Watcher = std::function<void(std::size_t table, RowChange change,
                                        model::database::RowView row, const Moment& moment)>;
 
@@ -35,9 +35,9 @@ public:
     SqlCache& sql() { return *sql_; }
     void watch(Watcher watcher) { watcher_ = std::move(watcher); }
 
-    /// `INSERT payments`, `COMMIT`
+    /// The operation by which faults refer to a statement, such as `INSERT payments` or `COMMIT`.
     sim::OperationKind operation_of(const model::database::Statement& statement) const;
-    /// The message that one of these values is the key of.
+    /// The first message whose name is among these values, if any.
     std::optional<sim::Subject> message_in(model::database::RowView values) const;
 
 private:
@@ -46,9 +46,9 @@ private:
     void report(const model::database::Event& event) override;
     void forget(const model::database::Forgotten& forgotten);
     void note(RowChange change, model::database::TableId id, model::database::RowView row);
-    /// `deleted row in payments`
+    /// The title of a row change in timelines, such as `deleted row in payments`.
     sim::Name title(RowChange change, std::size_t table);
-    /// Nothing if the row does not fit into a step.
+    /// Packs the row into a step. Returns nothing if it does not fit.
     std::optional<RowChanged> packed(RowChange change, std::size_t table,
                                      model::database::RowView row, sim::Subject about);
     model::Noted as_text(RowChange change, std::size_t table, model::database::RowView row);
@@ -63,7 +63,8 @@ private:
     std::shared_ptr<SqlCache> sql_;
     std::vector<TableNames> names_;
     Watcher watcher_;
-    std::vector<sim::OperationKind> operations_;  ///< Of each table as many as there are verbs.
+    /// By table, then by verb (INSERT, SELECT, UPDATE, DELETE).
+    std::vector<sim::OperationKind> operations_;
 };
 
 }  // namespace redeliver::own

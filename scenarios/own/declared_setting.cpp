@@ -16,7 +16,8 @@ namespace redeliver::own {
 
 namespace {
 
-/// Kafka's names say their unit, and its users write such values as plain numbers.
+/// Kafka's setting names end in their unit, as in `session.timeout.ms`, and its users write their
+/// values as plain numbers.
 bool takes_milliseconds(std::string_view name) { return name.ends_with(".ms"); }
 
 scenarios::Setting described(std::string_view name, std::string usual, std::string allowed,
@@ -37,7 +38,8 @@ scenarios::Setting described(std::string_view name, std::string usual, std::stri
 
 }  // namespace
 
-// The limits always include the default, because every story is written with it and read again.
+// The functions below widen a setting's limits to include its default. Every story is written out
+// with its defaults and read back, so a default outside the limits would be rejected.
 
 DeclaredSetting duration_setting(std::string_view name, Duration usual, const About& about) {
     using scenarios::json::duration_text;

@@ -15,27 +15,27 @@ namespace redeliver::own {
 /// The settings of a story that differ from their defaults, by name.
 using SettingValues = std::map<std::string, std::string>;
 
-/// A value that the constructor of a system asked for.
+/// A setting that a system's constructor has declared with System::setting.
 struct DeclaredSetting {
     enum class Kind : std::uint8_t { duration, number, word, distribution } kind = Kind::duration;
     scenarios::Setting setting;
     std::int64_t least = 0;
     std::int64_t most = 0;
     About::Timer timer = About::Timer::no;
-    /// Its value under the settings for which it was declared. A table is too long to parse anew
-    /// for every trial.
+    /// For Kind::distribution: the parsed value under the story's settings. It is cached here
+    /// because a table of durations takes too long to parse in every trial.
     Distribution distribution = {};
 
     /// The value that is set, or else the default.
     const std::string& value_in(const SettingValues& values) const;
-    /// Reads or writes its member of a story's `system`.
+    /// Reads or writes this setting in the `system` object of a story.
     void field(scenarios::json::Fields& in, SettingValues& values) const;
 };
 
 DeclaredSetting duration_setting(std::string_view name, Duration usual, const About& about);
 DeclaredSetting distribution_setting(std::string_view name, const Distribution& usual,
                                      const About& about);
-/// Reads the value of such a setting, which a story's reader has checked.
+/// Parses the value of a distribution setting. The story reader must have validated the text.
 Distribution parse_distribution(const std::string& text);
 DeclaredSetting number_setting(std::string_view name, int usual, const About& about);
 DeclaredSetting word_setting(std::string_view name, std::string_view usual,

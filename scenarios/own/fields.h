@@ -13,11 +13,11 @@
 
 #include <fmt/format.h>
 
-/// Reads plain structs: what they are called, what their fields are called, and what is in them.
-/// GCC 12 and Clang 16 tell it in the names of functions, so that nobody has to list anything.
+/// Reflection for plain structs: the name of the type, and the names and values of its fields.
+/// The names come from `__PRETTY_FUNCTION__` (GCC 12, Clang 16), so users need not list them.
 ///
 /// A struct that cannot be read like this (one with private members, references, C arrays, a base
-/// with fields, or more than eight fields) says itself what it holds:
+/// with fields, or more than eight fields) must list its fields in a `describe` function:
 /// `friend void describe(const Secret& s, auto field) { field("cents", s.cents_); }`
 namespace redeliver::own {
 
@@ -28,7 +28,8 @@ consteval std::string_view compilers_type_name() {
     return text.substr(0, text.find_first_of(";]"));
 }
 
-/// The name is part of fingerprints, so Clang must spell it as GCC does. It ends with a NUL.
+/// The qualified name of T, with a trailing NUL. Trial fingerprints include this name, so Clang's
+/// spelling of an anonymous namespace is changed to GCC's.
 template <class T>
 inline constexpr auto type_name_letters = [] {
     constexpr std::string_view clang = "(anonymous namespace)";
@@ -43,13 +44,13 @@ inline constexpr auto type_name_letters = [] {
     return letters;
 }();
 
-/// `shop::Charged`
+/// The qualified name of T, such as `shop::Charged`.
 template <class T>
 consteval std::string_view full_type_name() {
     return type_name_letters<T>.data();
 }
 
-/// `Charged`, without what it is part of.
+/// The name of T without its namespace or enclosing class, such as `Charged`.
 template <class T>
 consteval std::string_view type_name() {
     const std::string_view text = compilers_type_name<T>();
@@ -121,7 +122,7 @@ struct Wrapped {
     T value;
 };
 template <class T>
-extern const Wrapped<T> nowhere;  // Only its address is asked for.
+extern const Wrapped<T> nowhere;  // Never defined: only its address is used.
 
 template <class P>
 struct Pointer {
@@ -130,8 +131,10 @@ struct Pointer {
 template <class P>
 Pointer(P) -> Pointer<P>;
 
+// Does not return a std::string_view, because that type would be spelled out in the text after the
+// pointer, and `field_name` reads the name from the end.
 template <auto pointer>
-consteval const char* pointer_text() {  // A std::string_view would be named behind the pointer.
+consteval const char* pointer_text() {
     return __PRETTY_FUNCTION__;
 }
 
@@ -168,11 +171,11 @@ void each_field(const T& value, Visit visit) {
     }
 }
 
-/// Of a field or anything in one: `o-1`, `999`, `Money{cents=5}`, `[1, 2]`.
+/// Formats the value of a field, recursively: `o-1`, `999`, `Money{cents=5}`, `[1, 2]`.
 template <class T>
 std::string value_text(const T& value);
 
-/// `order=o-1 cents=999`
+/// Formats all fields of a struct: `order=o-1 cents=999`.
 template <class T>
 std::string fields_text(const T& value) {
     std::string text;
@@ -216,14 +219,14 @@ std::string value_text(const T& value) {
     }
 }
 
-/// Whether an `about(x)` says what it is about.
+/// Whether the user has defined `about(const T&)`, which names the message that a T is about.
 template <class T>
 concept SaysAbout = requires(const T& value) {
     { about(value) } -> std::convertible_to<std::string>;
 };
 
-/// What something is about: its first field that is a text, or what its own `about(x)` says.
-/// Nothing where there is neither.
+/// The name of the message that an event or a request is about. That is `about(value)` if the user
+/// has defined it, or else the first string field. Returns nothing if there is neither.
 template <class T>
 std::optional<std::string> subject_in(const T& value) {
     if constexpr (SaysAbout<T>) {

@@ -20,10 +20,10 @@ namespace kafka = model::kafka;
 /// ```
 class Kafka final : public kafka::Cluster {
 public:
-    /// Options that Kafka would refuse end the command with one line.
+    /// Options that real Kafka would reject are reported as bad input; see System::refuse.
     Kafka(System& system, kafka::ClusterOptions options);
 
-    /// For the actor that calls this.
+    /// Each of these creates a client for the calling actor.
     kafka::Producer producer(const kafka::ProducerConfig& config = {}) { return {*this, config}; }
     kafka::Consumer consumer(const kafka::ConsumerConfig& config) { return {*this, config}; }
 };

@@ -28,14 +28,15 @@ using scenarios::Scenario;
 
 namespace {
 
-/// A trial of a small system has a few thousand events; whoever needs so many goes round in
-/// circles.
+/// The base limit on a trial's events. A trial of a small system has a few thousand, so one that
+/// reaches this limit is stuck in a loop.
 constexpr std::uint64_t most_events = 2'000'000;
 constexpr std::uint64_t events_each = 200;
-/// Heartbeats, polls and replica fetches of one node in a second: a request every 40 ms.
+/// Extra events allowed per node and second for heartbeats, polls and replica fetches. This is
+/// enough for one request every 40 ms.
 constexpr std::uint64_t background_events = 100;
 
-/// `payer-1, payer-2 with redis, card.`
+/// Lists the actors and servers, such as `payer-1, payer-2 with redis, card.`
 std::string members_text(const std::vector<scenarios::Member>& members) {
     std::vector<std::string_view> actors;
     std::vector<std::string_view> servers;
@@ -49,7 +50,8 @@ std::string members_text(const std::vector<scenarios::Member>& members) {
 
 TrialListener trial_listener;
 
-/// Reports are made for the parts, promises, totals and paths of the default settings.
+/// Whether both have the same parts, totals, rare paths and number of promises. Settings must not
+/// change these, because reports are laid out for the default settings.
 bool has_same_shape(const Declared& one, const Declared& other) {
     const auto name = [](const auto& each) { return each.name; };
     return one.parts == other.parts && one.totals == other.totals &&
@@ -120,7 +122,8 @@ const Declared& OwnKind::declared(const std::map<std::string, std::string>& sett
     Scenario scenario;
     scenario.kind = this;
     scenario.settings = settings;
-    // The default depends on what is being declared here.
+    // Set explicitly, because the default of `faults.until` depends on the declarations that this
+    // function is about to collect.
     scenario.faults.until = Duration{};
     const scenarios::Plan nothing{.messages = {}, .faults = {}};
     sim::StackPool stacks;
@@ -216,7 +219,7 @@ std::vector<std::string> OwnKind::ignored_keys(const Scenario& scenario) const {
         if ((count > 0 || is_listed) && changes_nothing({.content = content, .failures = 1}))
             keys.push_back(count > 0 ? key : fmt::format("a message's content \"{}\"", word));
     }
-    // No system's own work takes just this long.
+    // Probe with an odd duration, which will not equal the system's own work time by chance.
     if (lists([](const Message& each) { return each.work_time.has_value(); }) &&
         changes_nothing({.work_time = Duration{1'234'567}}))
         keys.emplace_back("a message's work_time");
@@ -229,7 +232,7 @@ std::vector<std::string> OwnKind::ignored_keys(const Scenario& scenario) const {
 }
 
 std::unique_ptr<properties::StrainMeter> OwnKind::make_meter() const {
-    // A user's own part may give Kafka's numbers to other steps.
+    // Use the partition meter only with Kafka: a custom part may reuse Kafka's step kind numbers.
     if (std::ranges::count(usual_.parts, &model::kafka::kafka_part()) == 0)
         return SystemKind::make_meter();
     return make_partition_meter(steps_);
@@ -240,7 +243,8 @@ scenarios::Thresholds OwnKind::thresholds(const Scenario& scenario) const {
     std::set<Duration> waits = declared.thresholds;
     if (waits.empty()) {
         waits = declared.timers;
-        // Otherwise no pause would last until somebody else takes the message.
+        // Add the claim threshold, or no pause would be long enough for another worker to claim the
+        // message.
         if (const Duration claimed = claimed_after(scenario); claimed > longest_of(waits))
             waits.insert(claimed);
     }
@@ -340,7 +344,7 @@ std::optional<Scenario> OwnKind::story() const {
         story.faults.random = {{FaultKind::crash_worker, {0, 2}},
                                {FaultKind::pause_worker, {0, 1}},
                                {FaultKind::pause_near, {0, 1}}};
-    // Whoever sends messages can call servers too.
+    // The sender of the messages can call servers too, so requests can be lost even without actors.
     if (has(is_server) && (has_actors || !usual_.messages.empty() || usual_.workload)) {
         story.faults.random[FaultKind::lose_request] = {0, 1};
         story.faults.random[FaultKind::lose_reply] = {0, 1};

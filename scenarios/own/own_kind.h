@@ -14,17 +14,18 @@
 
 namespace redeliver::own {
 
-/// Told of every trial of such a system before it begins, so that somebody else can say later in
-/// which one the program died.
+/// Called before each trial of a redeliver::System. If the user's code kills the program, the
+/// parent process uses this to find out in which trial (see cli/own/apart.h).
 using TrialListener =
     std::function<void(const scenarios::Scenario&, const scenarios::Plan&, std::uint64_t seed)>;
 void listen_to_trials(TrialListener listener);
 
-/// What a class that derives from System may say of itself, in static members of these names.
+/// Optional properties of a System subclass. To set one, give the class a static member of that
+/// name.
 struct Traits {
     std::string_view summary = {};
     std::span<const scenarios::EmbeddedFile> stories = {};
-    /// It keeps no global state, so its trials can run side by side.
+    /// True if the system keeps no global state, so that its trials can run in parallel threads.
     bool runs_in_threads = false;
     /// The promises that must hold in a story that names none, besides `nobody_throws`. Without
     /// such a list, all must hold.
@@ -46,18 +47,20 @@ struct QuietLimits {
 /// The longest of a system's durations, or a minute if it has none.
 Duration longest_of(const std::set<Duration>& waits);
 
-/// `card-payments` of `CardPayments`.
+/// Turns a class name into a story name: `CardPayments` becomes `card-payments`.
 std::string story_name(std::string_view type);
 
-/// A class that derives from System, as search, explanation and reports know it.
+/// Adapts a System subclass to the SystemKind interface, which searches, explanations and reports
+/// use.
 class OwnKind : public scenarios::SystemKind {
 public:
-    /// `name` is what files and commands call it. Throws what the constructor of the system throws.
+    /// `name` identifies the system in files and commands. This constructs the system once, so it
+    /// throws whatever that constructor throws.
     OwnKind(std::string name, Backstage::Make make, const Traits& traits = {});
 
     std::string_view name() const override { return name_; }
     std::string program() const override { return program_; }
-    /// What commands that show its trials begin with.
+    /// Sets the program name that printed commands, such as a replay command, start with.
     void set_program(std::string program) { program_ = std::move(program); }
 
     std::string summary() const override;
@@ -71,7 +74,8 @@ public:
     std::vector<std::string> operations(const scenarios::Scenario& scenario) const override;
     Durations durations(const scenarios::Scenario& scenario) const;
     QuietLimits quiet_limits(const scenarios::Scenario& scenario) const;
-    /// Runs the system once without faults, for a threshold may be a constant in its code.
+    /// May run one trial without faults, because a threshold can be a constant in the system's
+    /// code.
     scenarios::Thresholds thresholds(const scenarios::Scenario& scenario) const override;
     Duration work_delay(const scenarios::Scenario& scenario) const override {
         return declared(scenario.settings).work_delay;
@@ -81,7 +85,8 @@ public:
         return settings_;
     }
     bool nests_settings() const override { return false; }
-    /// Finds them by trials of one message, with and without each key.
+    /// Finds the story keys that have no effect on this system. For a key that describes messages,
+    /// it compares one-message trials with and without the key.
     std::vector<std::string> ignored_keys(const scenarios::Scenario& scenario) const override;
     std::optional<scenarios::Capacity> capacity(
         const scenarios::Scenario& scenario) const override {
@@ -115,9 +120,9 @@ public:
     std::optional<scenarios::Scenario> story() const override;
 
 private:
-    /// What its constructor says when these values are set.
+    /// What the system's constructor declares under these settings. The result is cached.
     const Declared& declared(const std::map<std::string, std::string>& settings) const;
-    /// The longest idle time that its actors claim by in a trial without faults.
+    /// The longest idle threshold with which the actors claim messages in a trial without faults.
     Duration claimed_after(const scenarios::Scenario& scenario) const;
     struct Probed {
         std::uint64_t events = 0;
@@ -144,7 +149,7 @@ private:
     model::StepTable steps_;
 };
 
-/// The one kind that stands for a class. It is not yet known to the program: see add_system.
+/// The single OwnKind of class S. This does not register it with the program: see add_system.
 template <class S>
 OwnKind& kind_of() {
     static OwnKind kind(

@@ -8,11 +8,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// So many exceptions are enough: each process restarts and meets the same one.
+/// A trial ends after this many uncaught exceptions. By then, processes are only restarting and
+/// throwing the same one again.
 constexpr std::uint64_t enough_throws = 100;
-/// After so long without progress, the referee looks whether anything is left to do.
+/// After this long without progress, the referee checks whether any work is left.
 constexpr Duration breather = 3s;
-/// A process that polls sleeps no longer than this.
+/// The longest sleep that counts as a pause between two polls.
 constexpr Duration nap = 1s;
 /// A process that sleeps for longer is taken to sleep for ever.
 constexpr Duration longest_sleep = 48h;
@@ -84,7 +85,8 @@ bool OwnReferee::may_end_early(sim::Instant now) const {
         (last_refusal_ && now < *last_refusal_ + breather) ||
         std::ranges::count(members, scenarios::Role::broker, &scenarios::Member::role) == 0)
         return false;
-    // With an empty backlog, a claim has nothing to wait for. Any other duration may be a timer.
+    // With an empty backlog there is nothing to claim, so claim thresholds need not pass. Any other
+    // duration may be a timer that causes more work, so wait for it.
     return std::ranges::all_of(timers_, [&](Duration each) {
         return backstage_->is_claim_threshold(each) || now >= progress + each + breather;
     });
@@ -93,13 +95,13 @@ bool OwnReferee::may_end_early(sim::Instant now) const {
 void OwnReferee::look_for_timers(sim::Instant now) const {
     const sim::Instant progress = backstage_->last_progress();
     const bool is_first_look = postponed_after_ != progress;
-    // Each round of an endless retry sets a new deadline.
+    // Do not postpone the end again for an endless retry, which sets a new deadline in each round.
     if (!is_first_look && backstage_->retry_loops().last_retry() > progress) return;
     postponed_after_ = progress;
-    // A deadline needs a moment to show as progress.
+    // Wait a little past the broker's deadline, so that its effects can show as progress.
     if (const auto deadline = backlog().next_deadline; deadline > now)
         postponed_until_ = *deadline + breather;
-    // A sleeper is waited for only once, because it may sleep in a loop.
+    // Wait for a sleeping process only once, because it may sleep in a loop.
     if (!is_first_look || last_awake_ > progress) return;
     for (Duration sleep = nap; sleep <= longest_sleep; sleep *= 2)
         if (backstage_->world().loop().is_at_rest(now + sleep)) {
@@ -119,13 +121,14 @@ std::optional<sim::Ending> OwnReferee::ending(sim::Instant now) const {
         if (is_awake) last_awake_ = now;
         const bool is_at_rest =
             is_awake && now >= std::min(disturbed_until_, repair_time) && backlog().is_empty();
-        // A process that sleeps for less than that may poll or work. The next look tells which.
+        // A process in a short sleep may be polling or working. So end the trial only if two checks
+        // in a row find it at rest, with no progress in between.
         if (is_at_rest && looked_restful_ > progress && may_end_early(now))
             return sim::Ending::settled;
         looked_restful_ = is_at_rest ? std::optional(now) : std::nullopt;
     }
     const bool is_at_rest = looked_restful_ > progress;
-    // A worker may keep its idle threshold in a constant.
+    // Also wait for the idle thresholds seen in claims, which may be constants and not settings.
     const Duration quiet = std::max(is_at_rest ? quiet_.at_rest : quiet_.with_work_left,
                                     2 * backstage_->longest_patience());
     if (now < std::max(progress, repair_time) + quiet) return {};

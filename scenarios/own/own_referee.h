@@ -9,11 +9,14 @@ namespace redeliver::own {
 
 /// Ends a trial of a redeliver::System when nothing is left to do.
 ///
-/// Only a broker can say that it holds no work. So a trial ends within seconds only if the system
-/// has a broker, every backlog is empty, no fault lasts, nobody tries to reconnect, and nobody
-/// polls any other server. Otherwise it ends after the story's `quiet` time without progress, or
-/// twice the longest declared timer. While work is left, it also waits for thresholds, for
-/// System::wait_for, for the brokers' deadlines, and for a process that has slept all that time.
+/// Only a broker can report that it holds no work. So a trial ends within seconds only if the
+/// system has a broker, every backlog is empty, no fault is active, no client is trying to
+/// reconnect, and no actor polls a server other than a broker.
+///
+/// Any other trial ends after a period without progress: the story's `quiet` time, or twice the
+/// longest declared timer if that is longer. While work is left, it also waits for thresholds, for
+/// System::wait_for, for the brokers' deadlines, and for a process that has slept through the whole
+/// period.
 class OwnReferee final : public scenarios::Referee, private sim::StepSink {
 public:
     explicit OwnReferee(const OwnKind& kind) : kind_(kind) {}
@@ -40,18 +43,18 @@ private:
     std::set<Duration> timers_;
     std::size_t messages_ = 0;
     QuietLimits quiet_;
-    /// The last poll of a server that is no broker.
+    /// When a server other than a broker was last polled.
     sim::Instant last_other_poll_{};
-    /// Such polls that have no reply yet, by their node and operation.
+    /// Polls of such servers that still await a reply, by calling node and operation.
     std::vector<std::pair<sim::NodeId, sim::OperationKind>> open_polls_;
     std::optional<sim::Instant> last_refusal_;
     /// When the faults that have fired are over.
     sim::Instant disturbed_until_{};
     mutable sim::Instant next_look_{};
-    /// When nobody was last found asleep for long.
+    /// The last check that found the world at rest, with no process in a long sleep.
     mutable sim::Instant last_awake_{};
     mutable sim::Instant postponed_until_{};
-    /// The last progress before the end was last postponed.
+    /// The value of `last_progress()` when `look_for_timers` last looked for a reason to wait.
     mutable std::optional<sim::Instant> postponed_after_;
     mutable std::optional<sim::Instant> looked_restful_;
 };

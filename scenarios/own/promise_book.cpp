@@ -18,7 +18,7 @@ using properties::DeliveryPromise;
 using properties::EffectCount;
 using properties::Holds;
 
-/// `mail_sent` of `MailSent`.
+/// Turns `MailSent` into `mail_sent`.
 std::string snake_case(std::string_view name) {
     std::string text;
     for (const char each : name) {
@@ -29,8 +29,8 @@ std::string snake_case(std::string_view name) {
     return text;
 }
 
-/// What sentences call the event: `charge`, `row in payments`, or `Charged event`. Users' tests
-/// search for the name of their own type.
+/// What reports call the event: `charge`, `row in payments`, or `Charged event`. The last form
+/// keeps the type's name as it is, because users' tests search the output for it.
 std::string noun_of(const PromiseTerms& terms) {
     if (!terms.noun.empty()) return terms.noun;
     if (!terms.table.empty()) return "row in " + terms.table;
@@ -52,7 +52,7 @@ std::string_view forever(std::string text) {
 
 PromiseBook::PromiseBook(const sim::World& world, const properties::Inputs& inputs)
     : world_(world), inputs_(inputs) {
-    // It comes first, because any other violation may follow from an exception.
+    // `nobody_throws` comes first, because an exception may be the cause of any other violation.
     add("nobody_throws", "No process ends with an exception.", std::make_unique<DeliveryPromise>())
         .fold->matters();
 }
@@ -311,7 +311,8 @@ std::vector<scenarios::PromiseVerdict> PromiseBook::conclude(bool was_cut_off, b
     std::vector<scenarios::PromiseVerdict> verdicts;
     for (const Entry& entry : entries_) {
         properties::Verdict verdict = entry.fold->conclude(end, was_cut_off);
-        // A check at the end may count on every message that the constructor names.
+        // An `in_the_end` check may assume that every declared message was sent, so skip it in a
+        // trial that left some out or was cut off.
         if (entry.at_end && is_complete && !was_cut_off) {
             std::optional<std::string> evidence;
             try {
@@ -384,7 +385,8 @@ properties::Outcomes PromiseBook::outcomes(std::uint64_t sent) const {
             }
             continue;
         }
-        // A dead letter is not lost, but it is no answer either. Poison is not waited for.
+        // A dead-lettered message counts as neither lost nor answered. Poison messages without an
+        // answer are left out of the waiting times.
         bool is_lost = false;
         bool is_answered = true;
         sim::Instant answered_at{};

@@ -15,25 +15,27 @@
 
 namespace redeliver::own {
 
-/// The promises of one trial of a redeliver::System, in the order in which they were made.
+/// Holds and evaluates the promises of one trial of a redeliver::System, in the order they were
+/// declared.
 class PromiseBook {
 public:
     using EventCheck = std::function<std::optional<std::string>(const void* event)>;
     using EndCheck = std::function<std::optional<std::string>()>;
     using MessageCheck = std::function<std::optional<std::string>(sim::Subject)>;
 
-    /// The number of an event's name.
+    /// Identifies a type of event, or the rows of a table. `channel()` assigns one to each name.
     using Channel = std::size_t;
 
     /// The first promise is that no process ends with an exception.
     PromiseBook(const sim::World& world, const properties::Inputs& inputs);
 
     void add(const PromiseTerms& terms);
-    /// The same for the events of another name. If each child of a message must keep the promise,
-    /// `of_child` is what the evidence calls the event.
+    /// Like `add(terms)`, but counts the events called `counted`. If the promise applies to each
+    /// child of a message separately, `of_child` is the event's name in violation reports.
+    /// Otherwise it is empty.
     void add(const PromiseTerms& terms, std::string_view counted, const std::string& of_child);
-    /// A promise with a fold of its own, which sees the events of this name, if it is not empty.
-    /// `is_excused` is as in PromiseTerms.
+    /// Adds a promise with a custom checker, `fold`. Unless `event` is empty, the checker gets the
+    /// events of that name. For `is_excused`, see PromiseTerms.
     void add(properties::PromiseInfo info, std::unique_ptr<properties::DeliveryPromise> fold,
              std::string_view event, std::function<bool(sim::Subject)> is_excused);
     void add(std::string name, std::string sentence, EndCheck found);
@@ -58,9 +60,11 @@ public:
     void on_event(Channel channel, const Moment& moment, int change, const void* value);
     void on_exception(const Moment& moment, std::string evidence);
 
-    /// `is_complete` says whether the trial had all the messages of the system.
+    /// Returns the verdict on each promise. `is_complete` is false if the trial left out some of
+    /// the system's messages.
     std::vector<scenarios::PromiseVerdict> conclude(bool was_cut_off, bool is_complete);
-    /// What became of the messages, by the promises that need an effect for each.
+    /// Counts lost and duplicated messages and measures waiting times, from the effects that the
+    /// promises have counted.
     properties::Outcomes outcomes(std::uint64_t sent) const;
 
 private:
@@ -69,7 +73,8 @@ private:
         std::unique_ptr<properties::DeliveryPromise> fold;
         std::optional<Channel> effect = {};
         const properties::EffectCount* count = nullptr;
-        /// Only set for `none_lost`, with its sentence if it covers unpublished messages too.
+        /// Only set for a `none_lost` promise. `covering_sentence` replaces its description if
+        /// `widen_none_lost` extends it to unpublished messages.
         properties::NoneLost* none_lost = nullptr;
         std::string covering_sentence = {};
         /// The time or the order in which messages arrive is part of the promise.
@@ -79,21 +84,23 @@ private:
         MessageCheck each_at_end = {};
         std::function<bool()> was_tested = {};
         std::function<bool(sim::Subject)> is_excused = {};
-        /// Why some of its events could not count.
+        /// Why some events could not be attributed to a message. Reported if the promise is
+        /// vacuous.
         std::string why_untested = {};
     };
 
     struct Audience {
         std::string event;
-        std::set<std::size_t> entries = {};  ///< The promises that look at it.
+        std::set<std::size_t> entries = {};  ///< Indices of the promises that check this event.
     };
 
     Entry& add(std::string name, std::string sentence,
                std::unique_ptr<properties::DeliveryPromise> fold);
-    /// If an effect is promised for every message, the column `lost` counts unpublished messages
-    /// too. The `none_lost` of that effect must not hold beside it.
+    /// Extends `none_lost` to unpublished messages if another promise requires this effect for
+    /// every message. The report's `lost` column counts such messages then, and `none_lost` must
+    /// not be shown as holding next to a nonzero count.
     void widen_none_lost(Channel effect);
-    /// The verdict on the first message that the check objects to. Vacuous without messages.
+    /// Runs `found` on each message, and reports the first violation. Vacuous without messages.
     properties::Verdict check_each(const MessageCheck& found,
                                    const properties::Occurrence& end) const;
     /// Whether the event can be tied to a message.
@@ -107,10 +114,10 @@ private:
     std::deque<Audience> audiences_;  // By channel.
 };
 
-/// `a row`, `an update`
+/// Adds the indefinite article: `a row`, `an update`.
 std::string with_article(const std::string& noun);
 
-/// The text, kept as long as the program.
+/// Interns the text, and returns a view that stays valid until the program exits.
 std::string_view forever(std::string text);
 
 }  // namespace redeliver::own

@@ -28,7 +28,7 @@ public:
     Pulsar(System& system, const std::vector<pulsar::SubscriptionOptions>& subscriptions)
         : SimulatedBroker(own::queue_host(system), subscriptions) {}
 
-    // Each client is for the actor that calls this.
+    // Each of these creates a client for the calling actor.
     pulsar::Producer producer(std::string topic) { return {*this, std::move(topic)}; }
     pulsar::Consumer consumer(pulsar::ConsumerOptions options) {
         return {*this, std::move(options)};

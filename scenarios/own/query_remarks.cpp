@@ -83,7 +83,7 @@ void remark_on_query(const DatabaseServer& server, const SentQuery& sent, const 
         !answer.ok())
         return;
     const bool is_read = std::holds_alternative<database::Select>(statement);
-    // The step of the committed row says it all.
+    // An autocommitted write needs no remark, because its row change has a step of its own.
     if (!is_read && answer.affected > 0 && !sent.is_in_transaction) return;
 
     Remark& remark = recording.remarks[reply->number];

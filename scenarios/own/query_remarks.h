@@ -6,7 +6,7 @@
 #include "scenarios/own/database.h"
 #include "scenarios/own/database_server.h"
 
-/// What explanations say of a SQL statement that commits no row, and so has no step of its own.
+/// Describes, for explanations, SQL statements that commit no row and so have no step of their own.
 namespace redeliver::own {
 
 struct SentQuery {

@@ -24,7 +24,7 @@ public:
     RabbitMq(System& system, const rabbitmq::Definitions& definitions)
         : SimulatedNode(own::queue_host(system), definitions) {}
 
-    /// A new connection for the actor that calls this.
+    /// Opens a channel on a new connection for the calling actor.
     rabbitmq::Channel channel() { return rabbitmq::Channel(*this); }
 };
 

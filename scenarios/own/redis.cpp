@@ -49,7 +49,8 @@ redis::Milliseconds milliseconds(Duration duration) {
     return std::chrono::duration_cast<redis::Milliseconds>(duration);
 }
 
-/// Keeps what a failover or a lost machine can take back, for any fault may be tried.
+/// Configures the server to log its writes, so that a failover or the loss of its machine can undo
+/// them. A trial may inject either fault.
 redis::Configuration recording_server() {
     redis::Configuration configuration;
     configuration.record = redis::Configuration::Record::propagated;
@@ -61,7 +62,7 @@ constexpr auto further_operations =
     std::to_array<std::string_view>({"GET", "SET", "INCR", "ZADD", "ZRANGEBYSCORE", "ZREM",
                                      "EVAL claim", "EVAL lease", "XREAD", "XDEL"});
 
-/// The message that a key or a member names, whole or between colons.
+/// The message whose name is `text` or a colon-separated part of it, as in `seen:order-1`.
 sim::Subject message_in(const own::Backstage& backstage, std::string_view text) {
     if (const auto whole = backstage.message(text)) return *whole;
     for (std::size_t begin = 0; begin < text.size();) {
@@ -98,7 +99,7 @@ struct Redis::Server {
     std::optional<model::ScriptedRedis> scripted;  // With Commands::all.
 };
 
-/// What a client shares with its copies. Processes of one node may share it too.
+/// The connection behind a RedisClient and its copies. Several processes of one node may share it.
 class RedisConnection {
 public:
     RedisConnection(sim::Process& self, own::Backstage& backstage, model::RedisService& service,
@@ -115,7 +116,7 @@ public:
         return send(model::number(operation), backstage_.subject(about), patience, {},
                     [&](auto& commands) { commands.push_back(std::move(command)); });
     }
-    /// Runs a script on the server. It is about the message that `key` names, if there is one.
+    /// Runs a script on the server. The request belongs to the message that `key` names, if any.
     Outcome<Reply> run(std::string_view operation, std::string_view key, model::Script script) {
         return send(further(operation), message_in(backstage_, key), {}, std::move(script),
                     [](auto&) {});
@@ -161,14 +162,15 @@ private:
 
 namespace {
 
-/// What came of it, as far as an answer arrived.
+/// Converts the reply with `read` if one arrived. Passes a refused or lost outcome on unchanged.
 template <class T, class Read>
 Outcome<T> outcome_of(Outcome<Reply> reply, Read read) {
     if (!reply.arrived()) return Outcome<T>(reply.fate());
     return Outcome<T>(read(reply.value()));
 }
 
-/// Of an entry that was trimmed while it was pending nobody knows.
+/// The name of the entry's message. An entry that was trimmed while it was pending has no fields,
+/// so its message is unknown.
 std::optional<std::string> subject_of(const Entry& entry) {
     if (entry.fields.empty()) return {};
     return entry.about();
@@ -186,7 +188,7 @@ std::vector<Entry> read_entries(Reply& reply) {
 
 bool is_ok(const Reply& reply) { return std::holds_alternative<redis::Ok>(reply); }
 
-/// 0 for an error.
+/// The integer in a reply, or 0 for any other reply, such as an error.
 std::int64_t number_in(const Reply& reply) {
     const auto* const number = std::get_if<std::int64_t>(&reply);
     return number == nullptr ? 0 : *number;
@@ -200,7 +202,7 @@ std::optional<std::string> text_in(const Reply& reply) {
     return text->value;
 }
 
-/// Shows the server's error, if the reply is one.
+/// Returns whether the reply is an error, and if so, shows that in the timeline.
 bool is_refused(ScriptContext& server, std::string_view command, const std::string& key,
                 const Reply& reply) {
     if (!redis::refusal(reply)) return false;
@@ -208,7 +210,8 @@ bool is_refused(ScriptContext& server, std::string_view command, const std::stri
     return true;
 }
 
-/// A lease is a key with an expiry, whose value is `TOKEN OWNER`. One counter gives all tokens.
+/// The script behind `hold_leases`. A lease is a key with an expiry, whose value is `TOKEN OWNER`.
+/// All fencing tokens come from one counter.
 Reply hold(ScriptContext& server, const std::vector<std::string>& keys, const std::string& owner,
            redis::Milliseconds expiry) {
     redis::Tree tokens = redis::array({});
@@ -343,7 +346,8 @@ Outcome<bool> RedisClient::set_if_absent(const std::string& key, const std::stri
 
 Outcome<std::optional<std::string>> RedisClient::get(const std::string& key) {
     using Value = std::optional<std::string>;
-    // Saved trials of systems without Commands::all have their GET under the name WATCH.
+    // Without Commands::all, a GET is recorded as the operation WATCH, because saved trials have it
+    // under that name.
     if (!connection_->has_all_commands())
         return outcome_of<Value>(connection_->send(Operation::watch, key, redis::Get{key}),
                                  text_in);
@@ -410,7 +414,8 @@ Outcome<bool> RedisClient::set(const std::string& key, const std::string& value,
     redis::Set command{.key = key, .value = value};
     if (expiry) command.expiry = redis::ExpireIn{milliseconds(*expiry)};
     const auto script = [=](ScriptContext& server) {
-        // A heartbeat sets the same value again and again, which is no news for a timeline.
+        // Show only changes in the timeline, because a heartbeat sets the same value again and
+        // again.
         const bool is_change = text_in(server.call(redis::Get{key})) != value;
         Reply reply = server.call(command);
         if (!is_refused(server, "SET", key, reply) && is_change)

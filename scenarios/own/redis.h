@@ -11,18 +11,20 @@
 #include "scenarios/own/system.h"
 #include "sim/exchange.h"
 
-/// A Redis with streams for a system of one's own, and a client that workers can use as they would
-/// use any other.
+/// A simulated Redis server with streams for a redeliver::System, and a client that workers use
+/// like any other Redis client.
 namespace redeliver {
 
-/// What a client can know of a request: an answer *arrived*, nothing was sent and it was *refused*,
-/// or the answer was *lost*, and nobody knows whether the server applied it.
+/// The result of a request, as the client sees it. There are three cases:
+/// - arrived: a reply came, which may be an error from the server.
+/// - refused: nothing was sent.
+/// - lost: no reply came, so the server may or may not have applied the request.
 template <class T>
 using Outcome = sim::Outcome<T>;
 
 using Fields = std::vector<std::pair<std::string, std::string>>;
 
-/// An entry of a stream. What it is about is the value of its first field.
+/// An entry of a stream. The value of its first field is the message's name, such as `o-1`.
 struct Entry {
     std::string id;  ///< `1767225600010-0`
     Fields fields;
@@ -60,59 +62,63 @@ struct StreamHead {
 
 class RedisConnection;
 
-/// A connection of the actor that made it, one request at a time. Every call blocks until its fate
-/// is known.
+/// A connection from one actor to Redis. It carries one request at a time. Every call blocks until
+/// the reply arrives, or the request is refused or lost.
 class RedisClient {
 public:
     explicit RedisClient(std::shared_ptr<RedisConnection> connection)
         : connection_(std::move(connection)) {}
 
-    /// XGROUP CREATE … 0 MKSTREAM; fine if the group exists.
+    /// XGROUP CREATE … 0 MKSTREAM. You can safely call it for a group that already exists.
     Outcome<bool> create(const Group& group);
-    /// XREADGROUP with `>`: what nobody was given yet. Waits for so long where there is nothing.
+    /// XREADGROUP with `>`: reads entries that the group has not delivered yet. Waits up to `block`
+    /// if there are none.
     Outcome<std::vector<Entry>> read(const Group& group, const std::string& consumer, int count = 1,
                                      Duration block = std::chrono::seconds{1});
-    /// XREADGROUP with 0: what this consumer was given and has not acknowledged.
+    /// XREADGROUP with 0: reads this consumer's pending entries (delivered but not acknowledged).
     Outcome<std::vector<Entry>> read_own(const Group& group, const std::string& consumer,
                                          int count = 1);
-    /// XAUTOCLAIM: what others were given and left alone for so long.
+    /// XAUTOCLAIM: takes over pending entries that have been idle for at least `idle`.
     Outcome<std::vector<Entry>> claim(const Group& group, const std::string& consumer,
                                       Duration idle, int count = 1);
     /// XACK
     Outcome<bool> acknowledge(const Group& group, const Entry& entry);
-    /// XADD; the id.
+    /// XADD: returns the id of the new entry.
     Outcome<std::string> add(const std::string& stream, const Fields& fields);
-    /// XADD of a copy to this stream, which promises count as a dead letter. Acknowledge it
-    /// afterwards.
+    /// Copies the entry to `stream` with XADD. Promises count the copy as a dead letter. You must
+    /// still acknowledge the original entry afterwards.
     Outcome<bool> dead_letter(const std::string& stream, const Entry& entry);
     /// SET NX PX: true when the key was not there.
     Outcome<bool> set_if_absent(const std::string& key, const std::string& value, Duration expiry);
     /// GET
     Outcome<std::optional<std::string>> get(const std::string& key);
 
-    /// XPENDING with IDLE: the oldest entries that have been pending for so long.
+    /// XPENDING with IDLE: the oldest pending entries that have been idle for at least `idle`.
     Outcome<std::vector<PendingEntry>> pending(const Group& group, Duration idle, int count = 1);
-    /// XCLAIM of one entry, if it has been idle for so long. Empty if it was not claimed.
+    /// XCLAIM of one entry, if it has been idle for at least `idle`. Empty if it was not claimed.
     Outcome<std::vector<Entry>> claim_entry(const Group& group, const std::string& consumer,
                                             const std::string& id, Duration idle);
     /// XADD and XACK in one MULTI, so that a crash cannot separate them. Faults call it `EXEC`.
     Outcome<bool> add_and_acknowledge(const std::string& stream, const Fields& fields,
                                       const Group& group, const Entry& entry);
 
-    // The calls below need Redis::Commands::all, and throw std::logic_error without it. A call on a
-    // key is about the message that the key names, whole or after a colon: `seen:order-1`. A call
-    // on a member of a sorted set is about the message that the member names in the same way.
+    // The calls below need Redis::Commands::all, and throw std::logic_error without it.
+    //
+    // For faults and timelines, a call belongs to the message whose name is its key, or a
+    // colon-separated part of its key: `seen:order-1` belongs to `order-1`. Calls on one member of
+    // a sorted set use the member instead of the key.
 
     /// SET, with PX if you give an expiry.
     Outcome<bool> set(const std::string& key, const std::string& value,
                       std::optional<Duration> expiry = {});
     /// DEL: true if the key existed.
     Outcome<bool> del(const std::string& key);
-    /// SET NX PX with `owner` as the value: true if the lock was free. This call and the next are
-    /// about the message that `owner` names.
+    /// SET NX PX with `owner` as the value: true if the lock was free. `lock` and `unlock` belong
+    /// to the message that is named in `owner`, not in the key.
     Outcome<bool> lock(const std::string& key, const std::string& owner, Duration expiry);
     enum class Unlock : std::uint8_t { always, if_owned };
-    /// DEL, or a script that compares the value first: true if it deleted the key.
+    /// Releases a lock: true if the key was deleted. `always` is a plain DEL. `if_owned` is a
+    /// script that deletes the key only if its value is still `owner`.
     Outcome<bool> unlock(const std::string& key, const std::string& owner, Unlock when);
     /// INCR: the new value, or 0 if the server answered with an error.
     Outcome<std::int64_t> increment(const std::string& key);
@@ -141,7 +147,7 @@ public:
                                                    const std::string& owner, Duration expiry);
 
     /// XREAD COUNT 1 from id 0: the oldest entry of each stream that has one. It uses no group and
-    /// changes nothing. Waits for so long if all the streams are empty.
+    /// changes nothing. Waits up to `block` if all the streams are empty.
     Outcome<std::vector<StreamHead>> read_heads(const std::vector<std::string>& streams,
                                                 Duration block = std::chrono::seconds{1});
     /// XDEL of an entry that you are done with: true if it was there.
@@ -155,7 +161,8 @@ private:
 class Redis {
 public:
     /// With `all`, clients also have counters, sorted sets and leases, and timelines show what they
-    /// do to keys. It is a choice because more operations change the fingerprints of saved trials.
+    /// do to keys. `all` is not the default, because its extra operations would change the
+    /// fingerprints of saved trials.
     enum class Commands : std::uint8_t { streams, all };
 
     explicit Redis(System& system);
@@ -164,10 +171,11 @@ public:
     Redis(const Redis&) = delete;
     Redis& operator=(const Redis&) = delete;
 
-    /// Messages from outside, one every 10 ms, in the order in which they are named here.
+    /// Declares an incoming message. Call this in the system's constructor. During the trial, the
+    /// messages are added to their streams in the order of these calls, one every 10 ms.
     void publish(std::string stream, Fields fields);
 
-    /// For the actor that calls this.
+    /// Creates a client for the calling actor.
     RedisClient client(Duration timeout = std::chrono::seconds{1});
 
 private:

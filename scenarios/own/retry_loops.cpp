@@ -29,15 +29,18 @@ bool RetryLoops::is_progress_after_faults(const sim::Step& step, model::Meaning 
     if (content == Content::flaky) limit += std::numeric_limits<std::uint8_t>::max();
     if (most <= limit) return true;
 
-    // Poison that goes round retry topics is settled in every round.
+    // Settling is progress only for a message that can succeed. A poison message that cycles
+    // through retry topics is settled in every round.
     const bool can_succeed = content == Content::healthy || content == Content::flaky;
     if (can_succeed && (meaning == Meaning::settled || meaning == Meaning::dead_lettered)) {
         attempts_[step.subject].is_settled = true;
         return true;
     }
-    // A message that waits behind a failing one is delivered as often, but has all its attempts.
+    // A message that is stuck behind a failing one is redelivered just as often, but has not used
+    // up its own attempts. So starting work on it is progress.
     if (starts_work && attempts.executions <= limit) return true;
-    // An outage can leave many copies of a message. What follows the last of them is no loop.
+    // An outage can leave many copies of a message. Steps after the last copy was settled are not
+    // progress, but they are not a retry loop either.
     if (attempts.is_settled) return false;
     if (attempts.executions > limit || looping_ == sim::Subject::none) looping_ = step.subject;
     last_retry_ = step.at;

@@ -16,14 +16,15 @@ namespace redeliver::own {
 /// Only attempts after the faults count, because an outage can cause any number of them.
 class RetryLoops {
 public:
-    /// A long fault moves `faults_over` during the trial.
+    /// `faults_over` is kept by reference, because a long fault can postpone it during the trial.
     RetryLoops(ArrivalFeed& arrivals, const sim::Instant& faults_over)
         : arrivals_(arrivals), faults_over_(faults_over) {}
 
     /// See System::limits_attempts_to.
     void set_limit(std::uint32_t attempts) { limit_ = attempts; }
 
-    /// Call it for every step about a message. False if the step is only part of a loop.
+    /// Call this for every step about a message. Returns false if the step is only part of an
+    /// endless retry loop.
     bool is_progress(const sim::Step& step, model::Meaning meaning) {
         return step.at < faults_over_ || is_progress_after_faults(step, meaning);
     }
@@ -33,16 +34,17 @@ public:
     }
     /// The time of the last step that was part of a loop.
     sim::Instant last_retry() const { return last_retry_; }
-    /// The same for a message that could succeed.
+    /// Like `last_retry`, but only for messages that could succeed (not poison or killer messages).
     sim::Instant last_healthy_retry() const { return last_healthy_retry_; }
-    /// Words to follow the evidence about `owed`, such as `; it is in a crash loop`.
+    /// Text to append to a violation about the unfinished message `owed`, such as `; it is still
+    /// retried after more than 1000 attempts`.
     std::string evidence(const sim::World& world, sim::Subject owed) const;
 
 private:
     struct Attempts {
         std::uint16_t deliveries = 0;
         std::uint16_t executions = 0;
-        /// Its last delivery was settled, although it came after more attempts than the limit.
+        /// The message's last delivery was settled, although it was already over the attempt limit.
         bool is_settled = false;
 
         void count_delivery() {
@@ -62,7 +64,8 @@ private:
     properties::MessageTable<Attempts> attempts_;
     sim::Instant last_retry_{};
     sim::Instant last_healthy_retry_{};
-    /// The message to blame: one that is worked on again and again, or else one that is delivered.
+    /// The message that reports blame for the loop. One that is processed again and again is
+    /// preferred to one that is only redelivered.
     sim::Subject looping_ = sim::Subject::none;
 };
 

@@ -26,11 +26,11 @@ public:
     RocketMq(System& system, rocketmq::Options options)
         : SimulatedBroker(own::queue_host(system), std::move(options)) {}
 
-    /// For the actor that calls this. The group matters only for transactions.
+    /// Creates a producer for the calling actor. The group matters only for transactions.
     rocketmq::Producer producer(std::string group = "producers") {
         return {*this, std::move(group)};
     }
-    /// For the actor that calls this.
+    /// Creates a consumer for the calling actor.
     rocketmq::Consumer consumer(rocketmq::ConsumerOptions options) {
         return {*this, std::move(options)};
     }

@@ -12,13 +12,13 @@ namespace database = model::database;
 
 namespace {
 
-/// A field is one of these bytes and a number, seven bits to the byte.
+/// A field is encoded as one tag byte, followed by a varint (seven bits per byte).
 enum class FieldTag : std::uint8_t { null, number, negative, instant, text, numbered_text };
 
 constexpr unsigned varint_bits = 7;
 constexpr std::uint8_t varint_goes_on = 1U << varint_bits;
 
-/// As PostgreSQL shows it: `2026-01-01 00:00:02.057000+00`.
+/// Formats a timestamp as PostgreSQL does: `2026-01-01 00:00:02.057000+00`.
 std::string instant_text(std::int64_t microseconds) {
     const std::chrono::sys_time<std::chrono::microseconds> time{
         std::chrono::microseconds{microseconds}};
@@ -110,7 +110,7 @@ constexpr auto steps_of_rows = std::to_array<model::StepInfo>({{.kind = RowChang
 }  // namespace
 
 std::string row_sentence(const model::Line& line) {
-    // The title of a new row ends with the type of the event that it counts as.
+    // Strip the event type from a title such as `row in payments (Charged)`.
     const std::string title = line.what.substr(0, line.what.find(" ("));
     const std::string about = line.about.empty() ? "" : " for " + line.about;
     constexpr auto row_verbs = std::to_array<std::pair<std::string_view, std::string_view>>(

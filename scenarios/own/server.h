@@ -16,16 +16,17 @@
 
 namespace redeliver {
 
-/// A service of one's own on a node of this name: somebody's API, a mail server. Faults strike it
-/// before and after each of its answers, and between whatever its handlers record.
+/// A custom request/reply service on its own node, such as a payment API or a mail server. Faults
+/// can be injected before and after each reply, and between the events that its handlers record.
 ///
-/// Requests and replies are plain structs. What a request is about is its first text.
+/// Requests and replies are plain structs. The first string field of a request names the message
+/// that the request is about.
 template <class Request, class Reply>
 class Server {
 public:
     using Handler = std::function<Reply(const Request&)>;
 
-    /// `at_a_time` requests are handled side by side.
+    /// The server handles up to `at_a_time` requests concurrently.
     Server(System& system, std::string name, int at_a_time = 8)
         : backstage_(system.backstage()),
           world_(backstage_.world()),
@@ -43,12 +44,13 @@ public:
     Server(const Server&) = delete;
     Server& operator=(const Server&) = delete;
 
-    /// Call in the constructor of the system, for each operation that it has.
+    /// Registers the handler of an operation. Call this in the constructor of the system.
     void on(std::string_view operation, Handler handler) {
         handlers_[world_.operation(operation)] = std::move(handler);
     }
 
-    /// A connection of the actor that made it, one request at a time. Copies share it.
+    /// A connection from one actor to the server. It carries one request at a time. Copies of a
+    /// client share the connection.
     class Client {
     public:
         Client(Server& server, Duration timeout)
@@ -57,7 +59,7 @@ public:
                   server.world_.network().connect(caller(server.name_).node(), server.node_)),
               timeout_(timeout) {}
 
-        /// Blocks until the fate of the request is known.
+        /// Blocks until the reply arrives, or the request is refused or lost. See Outcome.
         Outcome<Reply> call(std::string_view operation, Request request) {
             const own::OneAtATime::Turn turn(*turns_);
             return sim::request(caller(server_.name_), server_.inbox_->exchanges(),
@@ -81,7 +83,7 @@ public:
         Duration timeout_;
     };
 
-    /// For the actor that calls this.
+    /// Creates a client for the calling actor.
     Client client(Duration timeout = std::chrono::seconds{1}) { return Client(*this, timeout); }
 
 private:

@@ -8,16 +8,16 @@
 #include "model/database/rows/schema.h"
 #include "model/database/statements/statements.h"
 
-/// The SQL that a worker sends, as far as the database model knows it: CREATE TABLE, transactions,
-/// and INSERT, SELECT, UPDATE and DELETE on one table. What it does not know is refused in words,
-/// as a std::logic_error: nothing is taken for something else.
+/// Parses the subset of SQL that the database model supports: CREATE TABLE, transactions, and
+/// INSERT, SELECT, UPDATE and DELETE on one table. Anything else throws a std::logic_error that
+/// explains the problem, so unsupported SQL is never misread.
 namespace redeliver::own {
 
-/// What a schema does not say of a column.
+/// The properties of a column that the model's Schema does not store.
 struct ColumnTraits {
-    std::optional<model::database::Term> usual = {};  ///< DEFAULT
+    std::optional<model::database::Term> usual = {};  ///< The column's DEFAULT.
     bool is_instant = false;  ///< `timestamptz`: microseconds since the Unix epoch.
-    /// Letters of a text, and the size of a number, that PostgreSQL does not take any more.
+    /// The column's limit in PostgreSQL: the most characters of a text, or the largest number.
     std::optional<std::int64_t> most = {};
 };
 
@@ -26,41 +26,45 @@ struct Tables {
     std::vector<std::vector<ColumnTraits>> traits;  ///< By table and column.
 };
 
-/// `CREATE TABLE …; CREATE UNIQUE INDEX …`
+/// Parses a schema: `CREATE TABLE …; CREATE UNIQUE INDEX …`.
 Tables read_tables(std::string_view sql);
 
-/// A parameter that is a whole term of its statement, so that another value can take its place.
+/// Where a parameter such as $1 is used in a parsed statement, so that `rebind` can replace its
+/// value. Only a parameter that is a whole term, as in `id = $1`, has a binding.
 struct Binding {
     enum class Clause : std::uint8_t { values, set, where };
     Clause clause = Clause::values;
-    std::size_t term = 0;       ///< Its place in that clause.
-    std::size_t parameter = 0;  ///< From 0.
+    std::size_t term = 0;       ///< The index of the term in that clause.
+    std::size_t parameter = 0;  ///< 0 for $1, 1 for $2 and so on.
     std::size_t table = 0;
     std::size_t column = 0;
-    std::size_t value = 0;  ///< Its place in Query::values.
+    std::size_t value = 0;  ///< The index of the value in Query::values.
 };
 
-/// A statement, and which part of its rows was asked for.
+/// A parsed statement, and for a SELECT, what to return of the matching rows.
 struct Query {
     model::database::Statement statement;
-    std::vector<model::database::ColumnId> columns = {};  ///< Of a select.
+    std::vector<model::database::ColumnId> columns = {};  ///< The columns that a SELECT lists.
     bool counts = false;                                  ///< SELECT count(*)
-    std::vector<model::database::Value> values = {};      ///< All that are written in it.
-    /// Nothing if a parameter is part of anything else, such as a LIMIT or an interval.
+    /// The literals and parameter values in the statement.
+    std::vector<model::database::Value> values = {};
+    /// Unset if the query cannot be rebound, because a parameter is used in something other than a
+    /// plain term, such as a LIMIT or an interval.
     std::optional<std::vector<Binding>> bindings = {};
 };
 
-/// `parameters` are those of $1, $2 and so on.
+/// Parses one statement. `parameters` are the values of $1, $2 and so on.
 Query read_query(const Tables& tables, std::string_view sql,
                  std::span<const model::database::Value> parameters);
 
 /// The highest number of a parameter in the statement.
 std::size_t parameter_count(std::string_view sql);
 
-/// Gives a query with bindings other parameters, as if it had been read with them.
+/// Replaces the parameter values of a parsed query, without parsing it again. The query must have
+/// `bindings`.
 void rebind(Query& query, const Tables& tables, std::span<const model::database::Value> parameters);
 
-/// The value that a column holds when it is given this one, as PostgreSQL converts it.
+/// Converts a value to the column's type, as PostgreSQL does.
 model::database::Value fitting(const model::database::Value& value,
                                const model::database::Column& column);
 

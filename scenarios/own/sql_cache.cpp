@@ -4,7 +4,8 @@ namespace redeliver::own {
 
 namespace {
 
-/// A system that formats values into its SQL has no end of different texts.
+/// Limits the size of the caches. A system that formats values into its SQL produces an unbounded
+/// number of different statements.
 constexpr std::size_t most_cached = 500;
 
 }  // namespace

@@ -14,7 +14,7 @@
 
 namespace redeliver::own {
 
-/// The tables of a database and the statements about them, parsed once for all trials of a thread.
+/// Caches a parsed schema and the parsed statements on it, for all trials of one thread.
 class SqlCache {
 public:
     /// The cache of this thread for these CREATE statements.
@@ -23,9 +23,9 @@ public:
     explicit SqlCache(std::string_view tables) : tables_(read_tables(tables)) {}
 
     const Tables& tables() const { return tables_; }
-    /// As `read_query`. The next call overwrites the result, so copy it before you block.
+    /// A cached `read_query`. The next call may overwrite the result, so copy it before you block.
     const Query& query(std::string_view sql, std::span<const model::database::Value> parameters);
-    /// As the function of this name.
+    /// A cached own::parameter_count.
     std::size_t parameter_count(std::string_view sql) const;
 
 private:

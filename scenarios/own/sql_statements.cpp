@@ -1,3 +1,5 @@
+// Parses SQL statements and binds their parameters. See sql.h.
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -33,7 +35,7 @@ constexpr std::array<IntervalUnit, 6> interval_units = {
      {"hour", std::chrono::hours{1}},
      {"day", std::chrono::hours{24}}}};
 
-/// `30 seconds`
+/// Parses an interval such as `30 seconds`.
 std::optional<sim::Duration> interval_in(std::string_view text) {
     std::int64_t amount = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), amount);
@@ -49,7 +51,7 @@ std::optional<sim::Duration> interval_in(std::string_view text) {
     return amount * unit->length;
 }
 
-/// 0 if it is too large to be meant.
+/// The N of a parameter $N, or 0 (invalid) if N has more than three digits.
 std::size_t parameter_number(const SqlWords::Word& word) {
     return word.text.size() > 3 ? 0 : std::stoul(word.text);
 }
@@ -58,7 +60,8 @@ std::int64_t letters_in(std::string_view text) {
     return std::ranges::count_if(text, [](char byte) { return (byte & 0xc0) != 0x80; });
 }
 
-/// PostgreSQL refuses to store what is too long or too large, and the model would not.
+/// Throws if a text is too long or a number too large for its column. PostgreSQL rejects such
+/// values, but the database model does not check for them.
 void check_size(const database::Value& value, const Tables& tables, std::size_t table,
                 std::size_t column) {
     const std::optional<std::int64_t> most = tables.traits[table][column].most;
@@ -150,7 +153,8 @@ private:
 
     // ------------------------------------------------------------------ values
 
-    /// What is compared with, or written to, this column, as the term of this place in a clause.
+    /// Parses a term that is compared with, or written to, column `id`. `place` is the term's index
+    /// in its clause.
     database::Term read_term(database::ColumnId id, Binding::Clause clause, std::size_t place) {
         if (skip_now(words_, table().columns[index(id)])) return database::now(read_offset());
         if (words_.next().kind == SqlWords::Kind::parameter)
@@ -165,7 +169,8 @@ private:
         return value;
     }
 
-    /// `attempts = attempts + 1`, or any other term.
+    /// Parses an assignment after its column name: an increment such as `= attempts + 1`, or `=`
+    /// and any other term.
     database::Assignment read_assignment(database::ColumnId id, std::size_t place) {
         words_.expect("=");
         const database::Column& column = table().columns[index(id)];
@@ -216,7 +221,7 @@ private:
         return parameters_[number - 1];
     }
 
-    /// `- interval '30 seconds'`, or `- $1::interval`
+    /// Parses the optional offset after `now()`: `- interval '30 seconds'` or `- $1::interval`.
     sim::Duration read_offset() {
         const bool adds = words_.skip("+");
         if (!adds && !words_.skip("-")) return {};
@@ -294,7 +299,8 @@ private:
         return insert;
     }
 
-    /// The model absorbs a conflict with any key, which is the same where there is no other.
+    /// Parses the columns in `ON CONFLICT (…)`. The model ignores a conflict on any unique key, so
+    /// it matches PostgreSQL only if these columns are the table's only key. Other targets throw.
     void read_conflict_target() {
         words_.expect("(");
         const SqlWords::Word first = words_.next();
@@ -308,7 +314,8 @@ private:
     }
 
     Query read_select() {
-        // What is selected is known only once the table is.
+        // Skip the column list and come back to it: the columns can be resolved only once the table
+        // is known.
         SqlWords selected = words_;
         while (words_.next().kind != SqlWords::Kind::end && !words_.is_next("from")) words_.take();
         words_.expect("from");
@@ -347,7 +354,7 @@ private:
             for (std::size_t column = 0; column < table().columns.size(); ++column)
                 query.columns.push_back(database::ColumnId{static_cast<std::uint8_t>(column)});
         } else if (words_.next().kind == SqlWords::Kind::number) {
-            words_.take();  // SELECT 1: whether there is a row.
+            words_.take();  // `SELECT 1` only tests whether a row exists.
         } else {
             query.columns = read_columns();
         }

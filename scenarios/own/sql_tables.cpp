@@ -1,3 +1,5 @@
+// Parses CREATE TABLE and CREATE INDEX statements into a schema. See sql.h.
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -39,7 +41,7 @@ constexpr std::array<SqlType, 13> sql_types = {
      {"json", database::Type::text},
      {"jsonb", database::Type::text}}};
 
-/// Reads what creates one table after the other.
+/// Parses a series of CREATE TABLE and CREATE INDEX statements.
 class TablesReader {
 public:
     explicit TablesReader(std::string_view sql) : words_(sql) {}
@@ -129,7 +131,7 @@ private:
         words_.refuse(found, "now(), a number or a text");
     }
 
-    /// A key over several columns, if one comes next.
+    /// Parses a table constraint, `PRIMARY KEY (…)` or `UNIQUE (…)`. False if none comes next.
     bool read_key(const std::string& name) {
         using Kind = database::UniqueKey::Kind;
         if (words_.skip({"primary", "key"})) {
@@ -158,7 +160,7 @@ private:
     void add_key(std::string name, std::vector<database::ColumnId> columns,
                  database::UniqueKey::Kind kind) {
         const bool is_primary = kind == database::UniqueKey::Kind::primary;
-        if (name.empty()) {  // As PostgreSQL calls it.
+        if (name.empty()) {  // Generate the name that PostgreSQL would.
             name = table().name;
             if (!is_primary)
                 for (const database::ColumnId column : columns)

@@ -6,11 +6,12 @@
 #include "model/database/rows/value.h"
 #include "scenarios/own/sql_words.h"
 
-/// The terms that both a column's DEFAULT and a statement can have.
+/// Parsing helpers for the expressions that can appear both in a column's DEFAULT and in a
+/// statement.
 namespace redeliver::own {
 
-/// Takes `now()` or `current_timestamp` if it comes next. The model has no time as text, so it is
-/// refused for a text column.
+/// Consumes `now()` or `current_timestamp` if it comes next. Throws for a text column, because the
+/// model cannot store a time as text.
 inline bool skip_now(SqlWords& words, const model::database::Column& column) {
     const SqlWords::Word& found = words.next();
     if (!words.skip({"now", "(", ")"}) && !words.skip("current_timestamp")) return false;
@@ -18,7 +19,8 @@ inline bool skip_now(SqlWords& words, const model::database::Column& column) {
     return true;
 }
 
-/// `true` or `false`. As in PostgreSQL, a text column stores the word.
+/// The value that `true` or `false` has in this column: 1 or 0, or the word itself in a text
+/// column, as in PostgreSQL.
 inline model::database::Value boolean_for(std::string_view word,
                                           const model::database::Column& column) {
     if (column.type == model::database::Type::text) return word;

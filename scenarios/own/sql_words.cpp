@@ -26,7 +26,8 @@ std::string in_small_letters(std::string_view text) {
     return small;
 }
 
-/// What lies between quotes that are doubled where they are meant; `at` stands behind them then.
+/// Reads the quoted string or name that starts at `at`, and moves `at` past its closing quote. A
+/// doubled quote inside stands for one quote.
 std::string quoted(std::string_view sql, std::size_t& at) {
     const char quote = sql[at];
     std::string text;

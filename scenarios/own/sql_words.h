@@ -8,35 +8,34 @@
 
 namespace redeliver::own {
 
-/// A text in SQL, word by word. Keywords and names are in small letters, as PostgreSQL takes them
-/// unless they are quoted.
+/// A tokenizer for SQL. Keywords and unquoted names are folded to lower case, as in PostgreSQL.
 class SqlWords {
 public:
     enum class Kind : std::uint8_t { word, number, text, parameter, sign, end };
 
     struct Word {
         Kind kind = Kind::end;
-        std::string text;       ///< Of a text without its quotes, of a parameter its number.
-        std::size_t begin = 0;  ///< In what was written.
+        std::string text;       ///< Without the quotes of a string, or the `$` of a parameter.
+        std::size_t begin = 0;  ///< The token's offset in the SQL.
     };
 
-    /// Refuses what is no word of SQL.
+    /// Throws std::logic_error if a quote is not closed.
     explicit SqlWords(std::string_view sql);
 
     const Word& next() const { return words_[at_]; }
     bool is_next(std::string_view word) const;
-    /// The end stays where it is.
+    /// Consumes and returns the next token. At the end, it keeps returning the `end` token.
     Word take() { return words_[next().kind == Kind::end ? at_ : at_++]; }
 
-    /// Takes these words if all of them come next.
+    /// Consumes these tokens and returns true if all of them come next. Otherwise consumes nothing.
     bool skip(std::initializer_list<std::string_view> words);
     bool skip(std::string_view word) { return skip({word}); }
     void expect(std::initializer_list<std::string_view> words);
     void expect(std::string_view word) { expect({word}); }
-    /// A name of a table or a column; `what` says of which.
+    /// Consumes the name of a table or a column. `what` describes the expected name in the error.
     std::string name(std::string_view what);
 
-    /// Throws std::logic_error: what was found here, and what is allowed.
+    /// Throws a std::logic_error that shows the token found and says what is `allowed` there.
     [[noreturn]] void refuse(std::string_view allowed) const { refuse(next(), allowed); }
     [[noreturn]] void refuse(const Word& found, std::string_view allowed) const;
 

@@ -27,7 +27,7 @@ public:
     Sqs(System& system, const std::vector<sqs::QueueOptions>& queues)
         : SimulatedService(own::queue_host(system), queues) {}
 
-    /// For the actor that calls this.
+    /// Creates a client of this queue for the calling actor.
     sqs::Client client(std::string queue) { return {*this, std::move(queue)}; }
 };
 

@@ -35,7 +35,8 @@ void System::actor(std::string name, std::function<void()> body) {
     backstage_.add_node({.name = std::move(name), .boot = boot}, scenarios::Role::actor);
 }
 
-// A trial only needs the values. Descriptions are made once, when the system declares itself.
+// A trial needs only the values of the settings. Their descriptions are built only when the system
+// is constructed to collect its declarations (`is_declaring`).
 
 Duration System::setting(std::string_view name, Duration usual, const About& about) {
     if (backstage_.is_declaring()) backstage_.declare(own::duration_setting(name, usual, about));

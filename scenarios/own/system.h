@@ -28,25 +28,25 @@ class World;
 struct NodeSpec;
 }  // namespace redeliver::sim
 
-/// A system of one's own: what a C++ program derives from to have its workers tried.
+/// The public C++ API. Derive a class from redeliver::System to test your own workers.
 namespace redeliver {
 
 using sim::Distribution;
 using sim::Duration;
 
-/// Identifies a message of a trial, at the cost of a number.
+/// Identifies a message within a trial. The id is an integer, so it is cheap to copy.
 using MessageId = sim::Subject;
 
 /// A message of the story's workload.
 struct Arrival {
     MessageId id = MessageId::none;
-    std::uint32_t number = 0;  ///< From 1.
-    std::uint32_t key = 0;     ///< From 1 to the story's `workload.sessions`.
+    std::uint32_t number = 0;  ///< Messages are numbered from 1.
+    std::uint32_t key = 0;     ///< The ordering key, from 1 to the story's `workload.sessions`.
     model::Content content = model::Content::healthy;
-    std::uint8_t failures = 0;  ///< Of flaky content: how often the work on it must fail.
+    std::uint8_t failures = 0;  ///< For a flaky message: how many times the work on it must fail.
 };
 
-/// A total or a rare path of a System.
+/// A handle to a counter that System::total or System::rare_path has declared.
 class Counter {
 public:
     explicit Counter(std::uint64_t& count) : count_(&count) {}
@@ -60,16 +60,17 @@ namespace own {
 
 class Backstage;
 
-/// When and about what an event was recorded.
+/// When an event was recorded, and which message (its subject) it is about.
 struct Moment {
     sim::StepNumber step = sim::no_step;
     sim::Instant at{};
     sim::Subject subject = sim::Subject::none;
-    /// How that is known: from its first text, from nothing in it, or because somebody says so.
+    /// Where `subject` comes from: the event's first string field (`by_text`), nowhere because it
+    /// has no such field (`unknown`), or an explicit id or `about()` function (`said`).
     enum class Known : std::uint8_t { by_text, unknown, said } known = Known::said;
 };
 
-/// A type of event. Its index finds its promises without a comparison of names.
+/// A type of event. `index` is used to look up its promises without comparing names.
 struct EventKind {
     std::string_view name;       ///< `Charged`
     std::string_view full_name;  ///< `shop::Charged`
@@ -84,7 +85,7 @@ const EventKind& event_kind() {
     return kind;
 }
 
-/// What is promised of some kind of event.
+/// The parameters of a built-in promise, such as "at most one `Charged` event per message".
 struct PromiseTerms {
     enum class Wants : std::uint8_t {
         at_most_one,
@@ -103,42 +104,50 @@ struct PromiseTerms {
     };
     Wants wants{};
     std::string event = {};  ///< `Charged`
-    std::string table = {};  ///< Of a promise about its rows, which are its events.
+    /// Set instead of `event` if the promise counts the rows of this table.
+    std::string table = {};
     Duration limit = {};
-    std::string noun = {};  ///< What sentences call the event: `charge`.
+    std::string noun = {};  ///< What reports call the event, such as `charge`.
     Duration earliest = {};
-    /// For the promises of order: a repeated effect must keep it too.
+    /// For ordering promises: repeated effects must be in order too, not only the first ones.
     bool orders_repeats = false;
-    /// Whether the message's dead letter stands in for this effect. By default, any does.
+    /// Returns whether dead-lettering this message excuses it from having the effect. If this
+    /// function is empty, every dead letter does.
     std::function<bool(sim::Subject)> is_excused = {};
 };
 
 }  // namespace own
 
-/// How a setting is described to whoever wants to change it.
+/// Optional details of a setting: its description, its limits and how trials treat it. Pass this as
+/// the last argument of System::setting.
 struct About {
     std::string_view says = {};
-    std::int64_t least = 1;  ///< Of an amount; microseconds of a duration.
-    /// Of words: those that real systems choose by mistake. Nobody is advised to.
+    std::int64_t least = 1;  ///< The lower limit of a number, or of a duration in microseconds.
+    /// For a setting with a list of words: the values that real systems choose by mistake.
+    /// redeliver never suggests one of them as a fix.
     std::vector<std::string> mistakes = {};
     /// The upper limit of a number, or of a duration in microseconds.
     std::int64_t most = std::numeric_limits<std::int64_t>::max();
-    /// What a duration means for a trial.
+    /// How a duration setting affects a trial. Workers are paused for just under and just over the
+    /// two longest thresholds. If the system has no threshold, the timers are used instead.
     enum class Timer : std::uint8_t {
-        yes,        ///< Pauses are tried just under and over it, and a trial waits it out.
-        threshold,  ///< The same pauses, but a trial waits it out only while work is left.
-        no          ///< Neither: a retention, or the time that work takes.
+        yes,        ///< A timer, as for a cleanup job. A trial waits for it before it ends.
+        threshold,  ///< As for a session timeout. A trial waits for it only while work is left.
+        no          ///< Affects neither pauses nor waiting, as for a retention or a work time.
     } timer = Timer::yes;
-    /// `explain` suggests only choices. The time that work takes always counts as load.
+    /// `explain` suggests a change to a setting only if its role is `choice`. A setting for the
+    /// time that work takes always has the role `load`.
     enum class Role : std::uint8_t { choice, load, limit_of_promise } role = Role::choice;
-    /// The value that removes this safeguard. `run` says if a story depends on the
-    /// default. If no setting of the system has one, the first mistake of each is used.
+    /// The value that turns this safeguard off, such as `none`. `run` tries it, and reports if a
+    /// story depends on the default. If no setting of the system has such a value, each setting's
+    /// first entry in `mistakes` is used.
     std::string_view without = {};
 };
 
-/// One trial of a system of one's own: a class that derives from this says in its constructor who
-/// is there and what is promised. It is made anew for every trial; whoever acts in it is gone
-/// before its members are.
+/// The base class of a system under test. In your constructor, declare the servers, the actors
+/// (your workers), the messages and the promises (properties that must hold). redeliver constructs
+/// a new object for every trial (one simulation). It stops all actors before it destroys the
+/// object, so actors can safely use its members.
 ///
 /// ```cpp
 /// struct Charged { std::string order; int cents; };
@@ -147,23 +156,25 @@ struct About {
 ///     redeliver::Redis redis{*this};
 ///     Duration patience = setting("idle_threshold", 60s);
 ///     Payments() {
-///         for (int n = 1; n <= 5; ++n) redis.publish("payments", {{"order", fmt::format("o-{}",
-///         n)}}); actor("payer", [&] { pay_orders(redis.client(), patience); });
+///         for (int n = 1; n <= 5; ++n)
+///             redis.publish("payments", {{"order", fmt::format("o-{}", n)}});
+///         actor("payer", [&] { pay_orders(redis.client(), patience); });
 ///         at_most_once<Charged>();
 ///     }
 /// };
 /// ```
 ///
-/// The constructor always runs whole, also where some of the messages are left out of a trial: what
-/// it publishes happens later.
+/// The constructor always runs in full, even in a trial that leaves out some of the messages. A
+/// `publish` in it only declares a message, which is sent later, during the trial.
 class System {
 public:
     System(const System&) = delete;
     System& operator=(const System&) = delete;
     virtual ~System() = default;
 
-    /// Something happened that a promise may be about, or that a reader wants to see. Call it where
-    /// it takes effect, in an actor or in a service.
+    /// Records an event, such as a charge, for promises to check and timelines to show. Call it in
+    /// the actor or service where the effect happens. The event's first string field names the
+    /// message that it is about, unless you define `std::string about(const Event&)`.
     template <class Event>
     void record(const Event& event) {
         using Known = own::Moment::Known;
@@ -178,8 +189,8 @@ public:
         tell(kind, moment, &event);
     }
 
-    /// The same for millions of messages. The event is a small struct of whole numbers without
-    /// padding. It is kept as it is, and formatted only when somebody reads the trial.
+    /// A cheaper `record` for trials with millions of messages. The event must be a small struct of
+    /// integers without padding. It is stored as raw bytes, and formatted only for display.
     template <class Event>
     void record(MessageId about, const Event& event) {
         model::Stored stored{};
@@ -206,38 +217,42 @@ public:
         record_stored(own::event_kind<Event>(), about, stored, &event);
     }
 
-    /// An actor has just acted on this setting. An explanation then shows that step.
+    /// Records that the calling actor has just acted on this setting, so that explanations can show
+    /// that step.
     void decided(std::string_view setting, MessageId about = MessageId::none);
-    /// `order-6`
+    /// The name of a message, such as `order-6`.
     std::string name_of(MessageId message) const;
     /// The reverse of `name_of`. Nothing if no message can have this name.
     std::optional<MessageId> message_named(std::string_view name) const;
 
-    /// For the body of a `workload`. Counts the previous message as sent, and blocks until the next
-    /// one is due. Returns nothing after the last. After a crash it returns the interrupted message
-    /// again, and it returns a duplicate submission as often as that is submitted.
+    /// Call this in the `body` of a `workload`. It counts the previous message as sent, blocks
+    /// until the next one is due, and returns it. It returns nothing after the last message.
+    ///
+    /// After a crash, it returns the interrupted message again. A message that the story submits
+    /// several times is returned once for each submission.
     std::optional<Arrival> next_arrival();
 
-    /// The user has been told that the message is accepted. From now on `none_lost` needs an effect
-    /// for it, even if no broker ever has it.
+    /// Records that the user was told that the message is accepted. From then on, `none_lost`
+    /// requires an effect for the message, even if it never reaches a broker.
     void record_accepted(MessageId message);
 
-    /// One sample of the distribution for each message, which is the same in all its attempts.
+    /// Samples the distribution for this message. Every attempt at the message gets the same value.
     Duration time_for(MessageId message, const Distribution& time);
     /// The longest that `work` can take with this distribution, for any message of the trial.
     Duration longest_work(const Distribution& time) const;
     /// False if the story gives the message a `content` or a `work_time`.
     bool is_ordinary(MessageId message) const;
-    /// Works on a message as the story describes it. Returns false if the work has failed, which
-    /// it always does for poison, and at first for a flaky message. A killer crashes the caller.
+    /// Calls `work` and applies the `content` that the story gives the message. Returns false if
+    /// the work failed: always for a poison message, and in the first attempts for a flaky one. A
+    /// killer message crashes the caller.
     bool work_or_fail(MessageId message, const Distribution& time);
 
-    /// The clock of the node that calls this, which faults can change.
+    /// The wall clock of the caller's node. Faults can change this clock.
     static sim::WallTime now();
     static void sleep_for(Duration time);
-    /// Works on a message for this time, or longer on a slow node. Faults can be injected at the
-    /// start, in the middle and at the end. `result` is only for timelines to show. If the story
-    /// gives the message a `work_time`, it takes the place of `time`.
+    /// Simulates work on a message: blocks for `time`, or longer on a slow node. If the story gives
+    /// the message a `work_time`, that replaces `time`. Faults can be injected at the start, in the
+    /// middle and at the end. `result` is only recorded, and does not make the call fail.
     static void work(MessageId about, Duration time,
                      model::WorkResult result = model::WorkResult::succeeded);
     /// Starts another process on the caller's node, like a thread. It first runs when the caller
@@ -246,15 +261,17 @@ public:
     /// Crashes the caller's node, which restarts after 2 s. This does not violate `nobody_throws`.
     [[noreturn]] static void crash();
 
-    // In the constructor of the system or of one of its parts.
+    // Call the functions below in the constructor of the system, or of one of its parts (a broker
+    // or a store).
 
-    /// Rejects an impossible combination of settings as bad input, at the place of `setting`. The
-    /// user reads `cannot use SETTING=VALUE: WHY`.
+    /// Rejects an impossible combination of settings as bad input. The error points to `setting`,
+    /// and reads `cannot use SETTING=VALUE: WHY`.
     [[noreturn]] static void refuse(std::string_view setting, const std::string& why);
 
-    /// A number that reports show, and that stories can expect under `totals`.
+    /// Declares a counter that reports show. A story can expect a value for it under `totals`.
     Counter total(std::string name);
-    /// Something that a trial may come through, and that stories can expect under `reaches`.
+    /// Declares a rare path: a coverage point that a story can require under `reaches`. Call `add`
+    /// on the result when your code reaches it.
     Counter rare_path(std::string name, std::string meaning);
     /// Adds a node of a broker or a store. See <redeliver/part.h>.
     sim::NodeId add_node(const model::Part& part, sim::NodeSpec node,
@@ -266,64 +283,72 @@ public:
 protected:
     System();
 
-    // ------------------------------------------------------------------ who is there
+    // ------------------------------------------------------------------ actors
 
-    /// Somebody who runs `body` on a node of this name, from the beginning and anew after every
-    /// crash. What it holds then is gone. Names must differ.
+    /// Adds an actor, such as a worker, that runs `body` on its own node called `name`. `body`
+    /// starts when the trial does, and again after every crash. A crash loses its local variables.
+    /// Each actor needs a unique name.
     void actor(std::string name, std::function<void()> body);
-    /// So many of them, called `name-1` and so on. The body is given that number.
+    /// Adds `count` actors, called `name-1`, `name-2` and so on. `body` gets the actor's number.
     void actors(const std::string& name, int count, const std::function<void(int)>& body);
 
-    // ------------------------------------------------------------------ what can be set
+    // ------------------------------------------------------------------ settings
 
-    /// The value of this name: the usual one, unless `--set` or a search says otherwise. Of
-    /// durations the longest counts as what a worker is waited for: it is paused for just under and
-    /// just over that; see About::Timer. A name may contain dots. If it ends in `.ms`, stories may
-    /// also give a plain number of milliseconds.
+    /// Declares a setting and returns its value in this trial. That is the default, `usual`, unless
+    /// the story, `--set` or a search changes it. A name may contain dots. If it ends in `.ms`,
+    /// stories may also give a plain number of milliseconds.
+    ///
+    /// Duration settings also decide how long workers are paused and how long a trial waits before
+    /// it ends. See About::Timer.
     Duration setting(std::string_view name, Duration usual, const About& about = {});
     int setting(std::string_view name, int usual, const About& about = {});
-    /// A time that work takes. Stories can give a duration, a distribution or a table.
+    /// Declares a setting for how long work takes. Stories can give a duration, a distribution or a
+    /// table.
     Distribution setting(std::string_view name, const Distribution& usual, const About& about = {});
-    /// One of these words.
+    /// Declares a setting whose value is one of `words`.
     std::string setting(std::string_view name, std::string_view usual,
                         std::initializer_list<std::string_view> words, const About& about = {});
 
-    /// The system may make no progress for so long while a broker still has a backlog, as during a
-    /// retry delay. A trial with an empty backlog does not wait for it.
+    /// Declares that the system may make no progress for `time` while a broker still has a backlog,
+    /// as during a retry delay. A trial waits that long before it gives up, unless the backlog is
+    /// empty.
     void wait_for(Duration time);
-    /// Work on a message may begin so long after it arrives. Unless a story sets `faults.until`,
-    /// faults go on for that much longer, or they would all be over before the work.
+    /// Declares that work on a message may begin as late as `time` after the message arrives.
+    /// Unless a story sets `faults.until`, faults are then injected for that much longer. Without
+    /// this, they would all be over before the work begins.
     void delays_work_by(Duration time);
 
-    /// No setting of the system allows a message more attempts than this. One that gets more after
-    /// the faults are over is retried without end, and a trial does not wait for it. The default is
-    /// 1,000, or 100 for a message that crashes its worker.
+    /// Declares the most attempts that a message can need, under any setting. If a message gets
+    /// more after the faults are over, it counts as retried forever, and the trial stops waiting
+    /// for it. The default is 1,000, or 100 for a message that crashes its worker.
     void limits_attempts_to(int attempts);
-    /// The workers can work on so many messages at a time, each for this long. `run` and `sweep`
-    /// warn if more arrive, and name `setting` as the one to raise.
+    /// Declares that the workers handle `at_a_time` messages in parallel, each in `mean_work_time`.
+    /// `run` and `sweep` warn if messages arrive faster than that, and suggest raising `setting`.
     void has_capacity(int at_a_time, Duration mean_work_time, std::string setting);
 
-    // ------------------------------------------------------------------ what comes in
+    // ------------------------------------------------------------------ incoming messages
 
-    /// A message from outside, which trials can leave out: `send` is called when its turn comes, in
-    /// an actor called `outside`. `about` is how its events call it.
+    /// Declares one incoming message. An actor called `outside` calls `send` when the message is
+    /// due, unless the trial leaves the message out. `about` is the name by which events refer to
+    /// the message, such as `o-1`.
     void message(const std::string& about, std::function<void()> send);
-    /// Instead: the messages that the story's `workload` describes, called `prefix` and a number.
-    /// `send` is called for each at its time, or as soon as the previous call has returned.
+    /// Takes the messages from the story's `workload`. Use either this or `message`, not both. Each
+    /// message is named `prefix` plus a number. `send` is called at the message's arrival time, or
+    /// as soon as the previous call has returned.
     void workload(std::string prefix, std::function<void(const Arrival&)> send);
-    /// The same for a sender that keeps a client on its stack. `body` runs on a node called
-    /// `sender`, again after each crash, and calls `next_arrival` until that returns nothing.
-    /// Unlike `outside`, that node is crashed and paused like any actor.
+    /// A `workload` for a sender that keeps a client between messages. `body` must call
+    /// `next_arrival` until that returns nothing. It runs on a node called `sender`, and starts
+    /// again after each crash. Unlike `outside`, that node is crashed and paused like any actor.
     void workload(std::string prefix, std::string sender, std::function<void()> body);
 
-    // ------------------------------------------------------------------ what is promised
+    // ------------------------------------------------------------------ promises
 
-    /// Nothing has more than one such event.
+    /// Promises that no message, or other subject of an event, has more than one `Event`.
     template <class Event>
     void at_most_once() {
         promise<Event>(own::PromiseTerms::Wants::at_most_one);
     }
-    /// Every message has such an event in the end.
+    /// Promises that every message has an `Event` by the end of the trial.
     template <class Event>
     void at_least_once() {
         promise<Event>(own::PromiseTerms::Wants::at_least_one);
@@ -332,41 +357,46 @@ protected:
     void exactly_once() {
         promise<Event>(own::PromiseTerms::Wants::exactly_one);
     }
-    /// Every message that a broker has accepted has such an event or is dead-lettered in the end.
+    /// Promises that every message that a broker has accepted has an `Event` or is dead-lettered by
+    /// the end of the trial.
     template <class Event>
     void none_lost() {
         promise<Event>(own::PromiseTerms::Wants::none_lost);
     }
-    /// Messages with the same key have their first such event in the order of their publication.
-    /// Messages that the system names itself all have the same key.
+    /// Promises that messages with the same key have their first `Event` in the order they were
+    /// published. In a system without a `workload`, all messages have the same key.
     template <class Event>
     void in_order() {
         promise<Event>(own::PromiseTerms::Wants::in_order);
     }
-    /// The same in the order in which the messages arrived, so a sender must not reorder them
-    /// either. Stories call it by the same name as `in_order`.
+    /// Like `in_order`, but uses the order in which the messages arrived at the sender, so the
+    /// sender must not reorder them either. In stories, this promise has the same name as
+    /// `in_order`.
     template <class Event>
     void in_sent_order() {
         promise<Event>(own::PromiseTerms::Wants::in_sent_order);
     }
-    /// Every message has such an event or is dead-lettered within this time after it was sent.
+    /// Promises that every message has an `Event` or is dead-lettered within `limit` after it was
+    /// sent.
     template <class Event>
     void done_within(Duration limit) {
         promise<Event>(own::PromiseTerms::Wants::in_time, limit);
     }
-    /// No message is acknowledged or committed before it has such an event or is dead-lettered,
-    /// unless a broker holds another copy of it, as in a retry topic.
+    /// Promises that no message is acknowledged or committed before it has an `Event` or is
+    /// dead-lettered. The exception is a message of which a broker holds another copy, as in a
+    /// retry topic.
     template <class Event>
     void settled_after() {
         promise<Event>(own::PromiseTerms::Wants::before_settling);
     }
-    /// Only poison messages of the workload, and those that kill their worker, are dead-lettered.
+    /// Promises that only the workload's poison messages, and those that kill their worker, are
+    /// dead-lettered.
     void dead_letters_are_deserved() {
         promise({.wants = own::PromiseTerms::Wants::deserved_dead_letters});
     }
 
-    /// Each row that is committed to this table counts as such an event of the row's message. If
-    /// the database loses the row, the event is taken back. A DELETE does not take it back.
+    /// Counts each row that is committed to `table` as an `Event` of the row's message. If the
+    /// database loses the row, the event is undone. A DELETE does not undo it.
     template <class Event>
     void counts_as(std::string_view table) {
         static_assert(std::is_empty_v<Event>, "a row can only count as an event without fields");
@@ -378,7 +408,8 @@ protected:
     /// `none_lost` then needs an effect for it, even if no broker ever gets the message.
     void counts_as_accepted(std::string_view table);
 
-    /// The same of the rows that a table of the database holds.
+    /// The overloads below make the same promises as the templates above, but count the rows in a
+    /// database table instead of events.
     void at_most_once(std::string_view table) {
         promise_rows(own::PromiseTerms::Wants::at_most_one, table);
     }
@@ -401,8 +432,9 @@ protected:
         promise_rows(own::PromiseTerms::Wants::before_settling, table);
     }
 
-    /// Any other promise about events: `found` sees each as it is recorded, and says what is wrong
-    /// or nothing. It can keep state in members. Calls with the same name make up one promise.
+    /// Adds a custom promise that is checked at every `Event`. `found` returns a description of the
+    /// violation, or nothing if there is none. It can keep state in members of your system.
+    /// `sentence` states the promise in reports. Calls with the same `name` make up one promise.
     template <class Event>
     void at_every(std::string name, std::string sentence,
                   std::function<std::optional<std::string>(const Event&)> found) {
@@ -412,16 +444,20 @@ protected:
                     return found(*static_cast<const Event*>(event));
                 });
     }
-    /// Anything else, looked at when all is over: `found` says what is wrong, or nothing.
+    /// Adds a custom promise that is checked once, at the end of the trial. `found` returns a
+    /// description of the violation, or nothing if there is none. It is not called in a trial that
+    /// was cut off, or that leaves out some of the messages that the constructor declares.
     void in_the_end(std::string name, std::string sentence,
                     std::function<std::optional<std::string>()> found);
-    /// The same, but the promise is vacuous unless `was_tested` finds that there was anything to
-    /// check.
+    /// Like the overload above, but `was_tested` returns whether the trial had anything to check.
+    /// If it had not, and `found` reports nothing, the promise is vacuous: that trial does not
+    /// prove it.
     void in_the_end(std::string name, std::string sentence,
                     std::function<std::optional<std::string>()> found,
                     std::function<bool()> was_tested);
-    /// The same for each message of the trial, so that an explanation can follow the message.
-    /// `found` returns words that follow the message's name, such as "has no receipt".
+    /// Like `in_the_end`, but calls `found` for each message of the trial, so that an explanation
+    /// can follow the failing message. Reports print the result after the message's name, so return
+    /// a phrase such as "has no receipt".
     void each_in_the_end(std::string name, std::string sentence,
                          std::function<std::optional<std::string>(MessageId)> found);
     void each_in_the_end(std::string name, std::string sentence,
@@ -443,7 +479,8 @@ private:
     void promise(const own::PromiseTerms& terms);
     void promise(std::string name, std::string sentence, std::string_view event,
                  std::function<std::optional<std::string>(const void*)> found);
-    /// Throws std::logic_error where another type has the same name, without its scope.
+    /// Registers an event type. Throws std::logic_error if another type has the same unqualified
+    /// name.
     void meet(const own::EventKind& kind);
     own::Moment note(std::string_view event, const std::optional<std::string>& about,
                      const std::string& says);

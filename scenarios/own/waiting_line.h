@@ -8,14 +8,16 @@
 
 namespace redeliver::own {
 
-/// Processes that wait for something, in the order of their coming. Whoever dies leaves the line.
+/// A FIFO wait queue of simulated processes, like a condition variable. A process that dies is
+/// removed from the queue.
 class WaitingLine {
 public:
-    /// Blocks until it is this process's turn. Whoever is dying does not wait: loops have to ask.
+    /// Blocks until this process is woken. A dying process returns at once, so a loop around this
+    /// call must check `is_dying()`.
     void wait() {
         wait_with([](sim::Process& self) { self.wait_until_signalled(); });
     }
-    /// False when the deadline came first.
+    /// Like `wait`, but returns false if the deadline passes before the process is woken.
     bool wait_until(sim::Instant deadline) {
         return wait_with([&](sim::Process& self) { self.wait_for_signal_until(deadline); });
     }
@@ -54,7 +56,8 @@ private:
     std::deque<std::shared_ptr<Waiter>> waiting_;
 };
 
-/// Lets one process after the other use something that serves one at a time, such as a connection.
+/// A mutex for simulated processes. It guards what only one can use at a time, such as a
+/// connection.
 class OneAtATime {
 public:
     void enter() {
@@ -66,7 +69,7 @@ public:
         line_.wake_one();
     }
 
-    /// While it lives, it is this process's turn.
+    /// Holds the mutex for its lifetime, like std::lock_guard.
     class Turn {
     public:
         explicit Turn(OneAtATime& of) : of_(of) { of_.enter(); }
