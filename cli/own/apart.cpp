@@ -28,7 +28,8 @@
 #include "scenarios/own/own_kind.h"
 #include "sim/process.h"
 
-// What is kept until a process ends: it ends without its destructors here.
+// The coverage dump and the leak check normally run at exit. The child skips exit handlers (it
+// calls _Exit), so it calls these two itself if they are linked in.
 // NOLINTBEGIN(bugprone-reserved-identifier)
 extern "C" {
 void __gcov_dump() __attribute__((weak));
@@ -40,16 +41,16 @@ namespace redeliver::own {
 
 namespace {
 
-/// Where redeliver itself ends a program whose code went wrong, and has said how.
+/// The exit code with which redeliver ends a faulty program after printing what went wrong.
 constexpr int explained_exit = 70;
 
-/// A text that is there also when whoever wrote it is dead.
+/// A fixed-size string for shared memory, which the parent can read after the child has died.
 template <std::size_t size>
 struct Note {
     std::uint32_t length = 0;
     std::array<char, size> letters{};
 
-    /// Nothing of a text that does not fit: half a file is none.
+    /// Stores an empty string if `text` does not fit, because a truncated case file is useless.
     void write(std::string_view text) {
         length = 0;
         if (text.size() > size) return;
@@ -59,13 +60,13 @@ struct Note {
     std::string read() const { return {letters.data(), length}; }
 };
 
-/// What both processes see.
+/// The memory that the parent and the child share.
 struct Board {
     Note<256> who;
     std::int64_t at = 0;
     std::uint64_t trials = 0;
     std::uint64_t failed_trial = 0;
-    Note<(1u << 26)> wanted;  // Pages that nobody writes on cost nothing.
+    Note<(1u << 26)> wanted;  // The case file for `nth_trial`. Untouched pages cost no memory.
 };
 
 Board* board = nullptr;
@@ -79,7 +80,8 @@ void note(const sim::Process* who) {
 
 void note_whose_turn_it_is() { note(sim::Process::current()); }
 
-/// Whoever had the signal before gets it again: the faulting instruction is repeated.
+/// Notes which simulated process was running, and restores the previous signal handler. That
+/// handler gets the signal when the faulting instruction runs again.
 // NOLINTNEXTLINE(misc-const-correctness): the type of a handler.
 void note_signal(int signal, siginfo_t* info, void*) {
     const sim::Process* const host = sim::Process::on_stack();
@@ -146,7 +148,7 @@ void write_all(int descriptor, std::string_view text) {
     std::_Exit(0);
 }
 
-/// Both ends of a pipe, closed with it.
+/// A pipe that closes both of its ends when it is destroyed.
 class Pipe {
 public:
     Pipe() {
@@ -172,7 +174,8 @@ private:
     std::array<int, 2> ends_{-1, -1};
 };
 
-/// All that comes from both, until both are closed; what is said on stderr is passed on at once.
+/// Reads `answer` into `text` and `errors` into `said`, until both pipes are closed. Output on
+/// `errors` is also forwarded to stderr at once.
 void read_all(int answer, std::string& text, int errors, std::string& said) {
     std::array<pollfd, 2> ends = {{{answer, POLLIN, 0}, {errors, POLLIN, 0}}};
     std::array<char, 65'536> buffer{};
@@ -183,7 +186,7 @@ void read_all(int answer, std::string& text, int errors, std::string& said) {
             const ssize_t size = ::read(end.fd, buffer.data(), buffer.size());
             if (size < 0 && errno == EINTR) continue;
             if (size <= 0) {
-                end.fd = -1;  // Which poll leaves out.
+                end.fd = -1;  // poll() ignores negative descriptors.
                 continue;
             }
             const std::string_view read(buffer.data(), static_cast<std::size_t>(size));
@@ -193,7 +196,8 @@ void read_all(int answer, std::string& text, int errors, std::string& said) {
     }
 }
 
-/// The last line, or of a sanitizer the one that says what was wrong.
+/// The last line of the child's stderr. If a sanitizer has reported a runtime error, returns the
+/// line with that error instead.
 std::string last_words(std::string_view text) {
     const std::size_t reason = text.rfind(": runtime error: ");
     if (reason != std::string_view::npos) text = text.substr(0, text.find('\n', reason));
@@ -208,7 +212,7 @@ std::string how_it_ended(int status) {
     return fmt::format("SIG{}", name == nullptr ? "?" : name);
 }
 
-/// The board, while it lives.
+/// Maps the shared `board` for the lifetime of this object.
 class Shared {
 public:
     Shared() {
@@ -217,14 +221,14 @@ public:
         if (memory == MAP_FAILED)
             throw std::system_error(errno, std::generic_category(),
                                     "cannot map memory for a check");
-        board = static_cast<Board*>(memory);  // Zeros are an empty board.
+        board = static_cast<Board*>(memory);  // Zeroed memory is a valid, empty Board.
     }
     Shared(const Shared&) = delete;
     Shared& operator=(const Shared&) = delete;
     ~Shared() { ::munmap(std::exchange(board, nullptr), sizeof(Board)); }
 };
 
-/// 0 in the child, which ends with its parent.
+/// Forks, and returns 0 in the child as fork() does. The child is killed if its parent dies.
 pid_t fork_child() {
     std::fflush(nullptr);  // Else both processes would write what is buffered.
     const pid_t parent = ::getpid();
@@ -274,7 +278,7 @@ Apart run_apart(const std::function<std::string()>& work, const std::function<bo
     const int status = wait_for(child);
     apart.trials = board->trials;
     apart.failed_trial = board->failed_trial;
-    // Whoever calls exit(0) has not returned anything either.
+    // Exit code 0 without a result is a death too: the code under test has called exit(0).
     if (!WIFEXITED(status) || WEXITSTATUS(status) != 0 || apart.text.empty())
         apart.death =
             Death{.how = how_it_ended(status),

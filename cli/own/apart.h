@@ -7,34 +7,37 @@
 
 #include "sim/time.h"
 
-/// Code under test runs in a process of its own, which it may end: the test lives on and tells.
+/// Runs the code under test in a forked child process. If that code crashes or exits, the test
+/// survives and reports it.
 namespace redeliver::own {
 
-/// How a process ended that was to do something else.
+/// How a child process ended, if it did not finish its work.
 struct Death {
-    std::string how;            ///< `SIGSEGV`, `exit code 3`
-    std::string who;            ///< Whose turn it was, if anybody's.
-    sim::Instant at{};          ///< Of its trial.
-    std::string last_words;     ///< The last line that it wrote to stderr.
-    bool is_explained = false;  ///< By these: whoever wrote them had seen what was wrong.
+    std::string how;            ///< Such as `SIGSEGV` or `exit code 3`.
+    std::string who;            ///< The simulated process that was running, if any.
+    sim::Instant at{};          ///< The simulated time within the trial.
+    std::string last_words;     ///< The last line that the child wrote to stderr.
+    bool is_explained = false;  ///< True if redeliver ended the child itself, after printing why.
 };
 
-/// What became of work in a process of its own.
+/// The result of `run_apart`.
 struct Apart {
-    std::string text;                ///< What it returned, which is never empty.
-    std::optional<Death> death;      ///< Then there is no text.
-    std::uint64_t trials = 0;        ///< So many began.
-    std::uint64_t failed_trial = 0;  ///< The first after which `has_failed` said so, from 1.
+    std::string text;            ///< What `work` returned. `work` must not return "".
+    std::optional<Death> death;  ///< Set, instead of `text`, if the child died.
+    std::uint64_t trials = 0;    ///< How many trials were started.
+    /// The first trial after which `has_failed` returned true, counted from 1. 0 if there was none.
+    std::uint64_t failed_trial = 0;
 };
 
-/// Not under a debugger, and not where other threads run, which no child has.
+/// False under a debugger, and if other threads are running, because fork() would not copy them.
 bool can_run_apart();
 
-/// `has_failed` says whether a test has noted a failure of its own, and may be empty.
+/// Runs `work` in a child process. `has_failed` returns whether one of the test's own assertions
+/// has failed. It may be empty.
 Apart run_apart(const std::function<std::string()>& work, const std::function<bool()>& has_failed);
 
-/// The case of the n-th trial of the same work, as its file: it is done once more up to there.
-/// Empty where that trial does not come.
+/// Runs `work` again in a child process, up to the start of trial `number` (counted from 1).
+/// Returns the text of a case file that replays that trial, or "" if `work` does not get that far.
 std::string nth_trial(const std::function<std::string()>& work, std::uint64_t number);
 
 }  // namespace redeliver::own

@@ -22,7 +22,7 @@ namespace {
 using scenarios::Case;
 using scenarios::MoveKind;
 
-/// Each costs a process and a trial.
+/// The most candidates to try while shrinking a case. Each costs a fork and a trial.
 constexpr int most_tries = 100;
 
 Apart run_once(const Case& dying) {
@@ -36,14 +36,16 @@ Apart run_once(const Case& dying) {
         {});
 }
 
-/// With as few faults and messages as it still ends so, of the same actor.
+/// Shrinks the case: removes faults and messages as long as the program still dies in the same way,
+/// in the same actor.
 Case least_of(const Case& dying, const Death& death) {
     const auto still_dies = [&](const Case& candidate) {
         const Apart apart = run_once(candidate);
         return apart.death && apart.death->how == death.how && apart.death->who == death.who;
     };
     if (death.is_explained) {
-        // Somebody who computes for ever is given seconds before that counts: one try is enough.
+        // The watchdog needs seconds to detect an endless loop, so make only one attempt: without
+        // any faults.
         Case calm = dying;
         calm.plan.faults.clear();
         return !dying.plan.faults.empty() && still_dies(calm) ? calm : dying;

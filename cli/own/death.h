@@ -6,16 +6,19 @@
 
 namespace redeliver::own {
 
-/// How a trial ended the program, and how to see it again: the least of it that still does so is
-/// written as a case, `NAME.json`. `trial` is the file of the whole one.
+/// Returns a report of how a trial killed the program, with a command to reproduce it. `trial` is
+/// the text of that trial's case file. This shrinks the case as far as it still dies in the same
+/// way, and writes the result to `NAME.json`.
 std::string tell_of_death(const Death& death, const std::string& trial, const std::string& name,
                           const std::string& replay);
 
-/// The same of a trial in which an expectation of the test itself failed.
+/// Like `tell_of_death`, for a trial in which one of the test's own assertions failed. The case is
+/// not shrunk.
 std::string tell_of_failure(const std::string& trial, const std::string& name,
                             const std::string& replay);
 
-/// Where cases and pages go.
+/// The path for an output file, such as a case or an HTML report: in $REDELIVER_OUT if that is set,
+/// or else in the current directory.
 std::string path_of(const std::string& file_name);
 
 }  // namespace redeliver::own

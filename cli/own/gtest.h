@@ -9,7 +9,8 @@
 
 namespace redeliver::own {
 
-/// Runs a check under the name of the test that runs now. Repeated tests write over nothing.
+/// Runs a check, and names its output files after the current test. Further checks under the same
+/// test name get a suffix (`-2`, `-3`), so that they do not overwrite those files.
 inline CheckResult run_in_test(Check check) {
     const testing::TestInfo& test = *testing::UnitTest::GetInstance()->current_test_info();
     static std::map<std::string, int> runs;
@@ -17,7 +18,7 @@ inline CheckResult run_in_test(Check check) {
     const std::string filter = " --gtest_filter=" + name;
     if (const int run = ++runs[name]; run > 1) name += "-" + std::to_string(run);
     for (char& each : name)
-        if (each == '/') each = '-';  // Of tests with parameters.
+        if (each == '/') each = '-';  // The names of parameterized tests contain slashes.
     return check.named(name, testing::internal::GetArgvs().front() + filter)
         .heeding(testing::Test::HasFailure)
         .run();
@@ -25,7 +26,8 @@ inline CheckResult run_in_test(Check check) {
 
 }  // namespace redeliver::own
 
-/// Fails unless all that a system promises holds: `EXPECT_REDELIVER(redeliver::check<Payments>())`.
+/// Runs a check, and fails the test unless every promise holds:
+/// `EXPECT_REDELIVER(redeliver::check<Payments>())`.
 #define EXPECT_REDELIVER(check)                                             \
     if (const auto redeliver_result = ::redeliver::own::run_in_test(check); \
         redeliver_result.holds) {                                           \

@@ -5,8 +5,9 @@
 
 namespace redeliver {
 
-/// The whole command line for systems of one's own: `run`, `explore`, `explain`, `replay`,
-/// `report`. `int main(int argc, char** argv) { return redeliver::main<Payments>(argc, argv); }`
+/// Gives your program redeliver's command line (`run`, `explore`, `explain`, `replay`, `report`)
+/// for the systems S:
+/// `int main(int argc, char** argv) { return redeliver::main<Payments>(argc, argv); }`
 template <class... S>
 int main(int argc, const char* const* argv) {
     (own::kind_for<S>().set_program(argv[0]), ...);

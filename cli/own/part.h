@@ -1,7 +1,7 @@
 #pragma once
 
-// What you need to write a broker or a store for a redeliver::System: `#include
-// <redeliver/part.h>`.
+// Everything you need to write your own broker or store for a redeliver::System.
+// Include it as <redeliver/part.h>.
 #include "model/actor_steps.h"
 #include "model/part.h"
 #include "scenarios/own/system.h"

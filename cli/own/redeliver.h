@@ -1,6 +1,6 @@
 #pragma once
 
-// Everything that a program with a system of its own needs: `#include <redeliver/redeliver.h>`.
+// The main header for testing your own redeliver::System. Include it as <redeliver/redeliver.h>.
 #include "cli/own/check.h"
 #include "cli/own/main.h"
 #include "scenarios/own/database.h"

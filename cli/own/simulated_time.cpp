@@ -1,6 +1,7 @@
-// The clocks, sleeps and locks of the C library, for programs with a system of their own: while one
-// of its actors runs they are simulated, and real at all other times. So code that knows nothing of
-// redeliver (std::chrono, std::this_thread) lives in simulated time.
+// Overrides the C library's clock, sleep and lock functions in programs that define a
+// redeliver::System. While an actor runs, clocks and sleeps are simulated, and a lock wait that
+// could never end is reported. At all other times, the real functions are called. So code that
+// knows nothing of redeliver (std::chrono, std::this_thread) runs in simulated time.
 
 #include <dlfcn.h>
 #include <pthread.h>
@@ -23,7 +24,7 @@ namespace {
 
 using sim::Process;
 
-/// What the C library itself has under this name; null in a static program.
+/// The C library's own function of this name. Null in a statically linked program.
 template <class Function>
 Function* real(const char* name) {
     return reinterpret_cast<Function*>(dlsym(RTLD_NEXT, name));
@@ -38,7 +39,8 @@ sim::Duration as_duration(const timespec& time) {
                                             std::chrono::nanoseconds(time.tv_nsec));
 }
 
-/// All actors share one thread, so that it would wait for itself for ever.
+/// Reports a deadlock and exits. All actors share one thread, so an actor that blocks on a real
+/// lock or condition variable would wait forever.
 [[noreturn]] void refuse_to_wait(const Process& self, const char* what) {
     std::fprintf(
         stderr,
@@ -57,7 +59,7 @@ using redeliver::own::as_timespec;
 using redeliver::own::real;
 using redeliver::sim::Process;
 
-// The library calls its parameters by names that are reserved.
+// The C library's headers use reserved names for these parameters, so ours differ.
 // NOLINTBEGIN(readability-inconsistent-declaration-parameter-name)
 extern "C" {
 

@@ -18,7 +18,7 @@ namespace {
 constexpr int seconds_between_looks = 2;
 constexpr int enough_looks = 3;
 
-/// Who ran at the last look, and in which event.
+/// The simulated process that was running at the last CPU timer tick, and the event count then.
 const sim::Process* seen = nullptr;
 std::uint64_t seen_in = 0;
 
@@ -37,7 +37,7 @@ void look(int) {
     seen_in = event;
 }
 
-/// What the kernel knows of this program.
+/// The program's CPU time and its number of voluntary context switches, from getrusage().
 struct Pulse {
     std::int64_t computed_us = 0;
     long waits = 0;
@@ -52,13 +52,15 @@ struct Pulse {
     }
 };
 
-/// Who seemed to sleep at the last looks, and in which event.
+/// The simulated process that was running at the last real-time tick, and the event count then.
 const sim::Process* sleeper = nullptr;
 std::uint64_t asleep_in = 0;
 Pulse last_pulse;
 int sleepy_looks = 0;
 
-/// Whoever is stopped by a debugger does not wait, and neither does whoever gets no processor.
+/// Detects an actor that is blocked in a real wait: the program sleeps voluntarily and uses almost
+/// no CPU for several ticks. A program that is stopped by a debugger or starved of CPU does not
+/// count.
 void look_for_sleepers(int) {
     const sim::Process* const who = sim::Process::current();
     const std::uint64_t event = who == nullptr ? 0 : who->world().loop().events();

@@ -2,9 +2,10 @@
 
 namespace redeliver::own {
 
-/// While it lives, an actor that computes for seconds and never blocks ends the program, which says
-/// who it was. So does one that waits for something that only another actor could do: none does
-/// anything meanwhile. Time that passes at a breakpoint does not count.
+/// Detects hung actors for as long as this object exists. It prints the actor's name and ends the
+/// program if an actor computes for seconds without blocking, or makes a real (not simulated) wait
+/// for seconds. Such a wait stops all actors, because they share one thread. Time spent at a
+/// debugger's breakpoint does not count.
 class Watchdog {
 public:
     Watchdog();

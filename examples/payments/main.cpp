@@ -1,4 +1,5 @@
-// The command line of redeliver for this system: ./payments run, explore, explain, replay, report.
+// Gives the Payments system redeliver's command line: ./payments run, explore, explain, replay or
+// report.
 #include "payments.h"
 
 int main(int argc, char* argv[]) { return redeliver::main<Payments>(argc, argv); }

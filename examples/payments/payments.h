@@ -1,5 +1,5 @@
-// A worker that charges cards: its effects are in somebody else's API, where no transaction
-// reaches, and in a table of its own.
+// An example worker that charges cards. It has two kinds of effects: calls to external APIs, which
+// no transaction can roll back, and rows in its own table.
 #pragma once
 
 #include <redeliver/redeliver.h>
@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-// What happens to an order, as promises and readers see it.
+// The events that are recorded for an order. Promises count them, and timelines show them.
 struct Charged {
     std::string order;
     int cents = 0;
@@ -16,7 +16,7 @@ struct MailSent {
     std::string order;
 };
 
-// What the two services are asked, and answer.
+// The requests and replies of the card service and the mail service.
 struct Charge {
     std::string order;
     int cents = 0;
@@ -45,7 +45,8 @@ struct Payments : redeliver::System {
         setting("acknowledge", "last", {"last", "first"},
                 {.says = "before or after the charge and the mail", .mistakes = {"first"}});
 
-    std::set<std::string> known_keys;  // On the card service's disk: it outlives its process.
+    // Models the card service's disk: a member of the system survives the service's crashes.
+    std::set<std::string> known_keys;
 
     Payments() {
         card.on("charge", [&](const Charge& charge) {
@@ -84,7 +85,7 @@ struct Payments : redeliver::System {
                 if (acknowledge == "first") client.acknowledge(group, entry);
                 const Charge charge{order, 999, key == "order" ? order : ""};
                 const auto receipt = charges.call("charge", charge);
-                if (!receipt.arrived()) continue;  // It is claimed later.
+                if (!receipt.arrived()) continue;  // The order stays pending, and is claimed later.
                 const auto stored =
                     books.query("INSERT INTO payments VALUES ($1, $2) ON CONFLICT DO NOTHING",
                                 {order, receipt->payment});

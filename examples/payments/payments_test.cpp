@@ -2,8 +2,9 @@
 
 #include <redeliver/gtest.h>
 
-// Redis keeps what was flushed, and a replica lags behind: orders that were lost so have to be
-// published again, which is not the business of this worker.
+// Two faults are left out, because they make Redis itself lose orders: losing the server drops
+// unflushed writes, and a failover drops those that the replica lacks. The producer would have to
+// publish such orders again, which is not this worker's job.
 redeliver::Check payments() {
     return redeliver::check<Payments>()
         .every_single_fault()
@@ -13,7 +14,7 @@ redeliver::Check payments() {
 
 TEST(Payments, AreChargedOnceWhateverFails) { EXPECT_REDELIVER(payments()); }
 
-// Each of these is wrong, and has to be found.
+// Each test below turns on a bug, and expects redeliver to find it.
 TEST(Payments, AreChargedTwiceWithoutAKey) {
     const redeliver::CheckResult result = payments().set("idempotency_key=none").run();
     EXPECT_FALSE(result.holds);
