@@ -9,7 +9,7 @@
 namespace redeliver::sim {
 
 Arena::Arena() {
-#ifndef __wasm__  // It cannot reserve addresses without taking the memory.
+#ifndef __wasm__  // WebAssembly cannot reserve address space without allocating the memory.
     void* const memory = mmap(nullptr, capacity, PROT_READ | PROT_WRITE,
                               MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (memory == MAP_FAILED) return;
@@ -27,7 +27,7 @@ Arena::~Arena() {
 
 void Arena::overflow() { throw std::bad_alloc{}; }
 
-// Nothing can be thrown out of `operator delete`.
+// Exits instead of throwing, because this is called from `operator delete`.
 void Arena::refuse(const void* memory) noexcept {
     if (memory == nullptr) return;
     std::fputs("the harness is wrong: a trial in an arena freed what lies outside it\n", stderr);

@@ -8,11 +8,12 @@
 
 namespace redeliver::sim {
 
-/// One stretch of memory for all that a trial allocates. So a trial can be copied as bytes and put
-/// back (see Checkpoint), and needs no destructor when it is over.
+/// One contiguous block of memory for everything that a trial allocates. So a trial can be saved
+/// and restored as raw bytes (see Checkpoint), and needs no destructors when it ends.
 ///
-/// It serves in programs that link `arena_new.cpp`, whose `operator new` asks it. Code that runs in
-/// an arena may read what lies outside, but changes nothing there, and nothing outside points in.
+/// An arena works only in programs that link `arena_new.cpp`, whose `operator new` allocates from
+/// it. Code that runs in an arena may read memory outside it, but must not change that memory.
+/// Nothing outside may point into the arena.
 class Arena {
 public:
     Arena();
@@ -20,7 +21,7 @@ public:
     Arena& operator=(const Arena&) = delete;
     ~Arena();
 
-    /// While it lives, this thread allocates from the arena; from the heap for null.
+    /// Makes this thread allocate from `arena` until the scope ends. Null selects the normal heap.
     class Scope {
     public:
         explicit Scope(Arena* arena) : outer_(enter(arena)) {}
@@ -32,19 +33,20 @@ public:
         Arena* outer_;
     };
     static Arena* current() { return current_; }
-    /// Returns the one before.
+    /// Makes `arena` the current arena of this thread, and returns the previous one.
     static Arena* enter(Arena* arena) { return std::exchange(current_, arena); }
 
-    /// False where `operator new` is another, or the machine has not given the addresses.
+    /// Whether the arena is usable. False if the program has a different `operator new`, or if the
+    /// address space could not be reserved.
     bool serves() const { return serves_; }
 
-    /// Throws std::bad_alloc when it is full.
+    /// Throws std::bad_alloc if the arena is full.
     void* allocate(std::size_t bytes) {
         if (bytes - 1 >= largest_reused) return take_unused(bytes);
         Free*& first = head_->free[(bytes - 1) / grain];
         return first != nullptr ? std::exchange(first, first->next) : take_unused(bytes);
     }
-    /// What is large, or of unknown size (0), is not used again.
+    /// Puts a block on its free list. Large blocks, and those of unknown size (0), are not reused.
     void release(void* memory, std::size_t bytes) {
         if (!holds(memory)) return refuse(memory);
         if (bytes - 1 >= largest_reused) return;
@@ -52,20 +54,21 @@ public:
         block->next = std::exchange(head_->free[(bytes - 1) / grain], block);
     }
 
-    /// All that it holds and knows.
+    /// The bytes in use, including the arena's own bookkeeping.
     std::span<std::byte> used() const { return {reinterpret_cast<std::byte*>(head_), head_->used}; }
 
 private:
-    static constexpr std::size_t capacity = std::size_t{256} << 20;  // Addresses, not memory.
+    static constexpr std::size_t capacity = std::size_t{256} << 20;  // Reserved address space only.
     static constexpr std::size_t grain = alignof(std::max_align_t);
     static constexpr std::size_t largest_reused = 2048;
 
     struct Free {
         Free* next;
     };
-    /// Lies at the beginning of the memory, so that it is put back with it.
+    /// The allocator's state. It is stored at the start of the arena, so that a checkpoint restores
+    /// it too.
     struct alignas(grain) Head {
-        std::array<Free*, largest_reused / grain> free{};  // By size.
+        std::array<Free*, largest_reused / grain> free{};  // One free list per block size.
         std::size_t used = sizeof(Head);
     };
 

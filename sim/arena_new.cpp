@@ -1,4 +1,5 @@
-// Lets a program allocate from arenas. It is in no library: users' programs keep their allocator.
+// Replaces the global `operator new` and `operator delete`, so that they use the current Arena.
+// This file is not part of any library, so that users' programs keep their own allocator.
 
 #include <cstdlib>
 #include <new>
@@ -44,9 +45,9 @@ void operator delete(void* memory) noexcept { operator delete (memory, std::size
 void operator delete[](void* memory) noexcept { operator delete(memory); }
 void operator delete[](void* memory, std::size_t bytes) noexcept { operator delete(memory, bytes); }
 
-// A static variable of a function outlives the trial that first comes by, so it is made on the
-// heap. The compiler calls these around its making (C++ ABI for Itanium, 3.3.3), and the linker's
-// --wrap gives them their names.
+// A function-local static outlives the trial that initializes it, so it must allocate from the heap
+// and not from the arena. The compiler calls these guard functions around the initialization
+// (Itanium C++ ABI, 3.3.3), and the linker's --wrap option redirects the calls here.
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming)
 extern "C" {
 

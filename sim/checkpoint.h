@@ -10,20 +10,21 @@
 
 namespace redeliver::sim {
 
-/// A world between two events, to come back to any number of times: the bytes of its arena and of
-/// its processes' stacks. They go back to where they were, so every pointer in them holds.
+/// A snapshot of a world between two events, which can be restored any number of times. It holds
+/// the bytes of the arena and of the processes' stacks. They are restored to the same addresses, so
+/// all pointers in them stay valid.
 ///
-/// It lies outside the arena, and serves only the thread that saved it.
+/// A Checkpoint must live outside the arena. Only the thread that saved it may restore it.
 class Checkpoint {
 public:
-    /// The world lies in the arena, and has the pool to itself.
+    /// `world` must be allocated in `arena`, and must be the only user of `stacks`.
     void save(const Arena& arena, const StackPool& stacks, const World& world);
-    /// Whatever is in the arena now is gone, without a destructor.
+    /// Overwrites the current contents of the arena, without running any destructors.
     void restore(StackPool& stacks) const;
 
 private:
     std::vector<std::span<std::byte>> places_;
-    std::vector<std::byte> bytes_;  // Of one place after the other.
+    std::vector<std::byte> bytes_;  // The saved contents of all `places_`, concatenated.
     StackPool::Stock stock_;
 };
 

@@ -11,11 +11,11 @@ namespace redeliver::sim {
 namespace {
 
 constexpr unsigned octaves = 24;
-constexpr unsigned cells_per_octave = 8;  ///< Of each.
+constexpr unsigned cells_per_octave = 8;
 
-/// How many standard deviations above the mean of a normal distribution the upper share q begins,
-/// in units of 1/65536: for q from 1/2 down to 2^-25, eight of them in each halving, at equal
-/// distances.
+/// Quantiles of the normal distribution: the z-score above which a fraction q of the samples lies,
+/// in units of 1/65536. q runs from 1/2 down to 2^-25. Each halving of q (an octave) has eight
+/// evenly spaced entries.
 // clang-format off
 constexpr std::array<std::uint32_t, octaves * cells_per_octave + 1> deviations = {
     0, 5139, 10310, 15545, 20882, 26362, 32032, 37954, 44203, 47482, 50884, 54428, 58140, 62048,
@@ -50,11 +50,12 @@ constexpr std::array<std::uint64_t, 32> roots_of_two = {
 };
 // clang-format on
 
-constexpr std::int64_t deviations_of_99 = 152'460;  ///< Of q = 1 %.
+constexpr std::int64_t deviations_of_99 = 152'460;  ///< The z-score of the 99th percentile.
 constexpr std::uint64_t one = std::uint64_t{1} << 62;
 constexpr Duration most = std::chrono::hours{24 * 365 * 100};
 
-/// Deviations of the share that these bits are of 2^64, which is less than half.
+/// The z-score for the tail probability `share` / 2^64, which must be less than 1/2. Interpolates
+/// between the entries of `deviations`.
 std::int64_t deviations_at(std::uint64_t share) {
     const auto halvings = static_cast<unsigned>(std::countl_zero(share));
     if (halvings > octaves) return deviations.back();
@@ -67,7 +68,7 @@ std::int64_t deviations_at(std::uint64_t share) {
     return far - ((far - near) * fraction >> 16);
 }
 
-/// The binary logarithm of a quotient that is no less than 1, in units of 2^-32.
+/// log2(dividend / divisor), in units of 2^-32. The quotient must be at least 1.
 std::int64_t logarithm(Duration dividend, Duration divisor) {
     const Wide quotient = (static_cast<Wide>(static_cast<std::uint64_t>(dividend.count())) << 62) /
                           static_cast<std::uint64_t>(divisor.count());
@@ -84,7 +85,7 @@ std::int64_t logarithm(Duration dividend, Duration divisor) {
     return result;
 }
 
-/// A duration times 2 to this power, in units of 2^-32.
+/// Multiplies a duration by 2^power, where `power` is in units of 2^-32.
 Duration times_power_of_two(Duration duration, std::int64_t power) {
     const std::int64_t whole = power >> 32;  // Rounds down, also below zero.
     const auto fraction = static_cast<std::uint32_t>(power);

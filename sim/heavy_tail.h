@@ -6,10 +6,12 @@
 
 namespace redeliver::sim {
 
-/// A log-normal duration by its median and 99th percentile, for 64 uniform bits, in integers alone.
+/// Samples a log-normal duration with this median and 99th percentile, from 64 uniform random bits.
+/// It uses only integer arithmetic. `median` must be positive, and `percentile_99` at least as
+/// large.
 ///
-/// The tail is whole: only one draw in 30 million is cut. With 8 s and 90 s, 0.46 % of the draws
-/// are longer than two minutes. The median is positive, and the percentile no less.
+/// The tail is almost complete: only one sample in 30 million is clipped. For example, with a
+/// median of 8 s and a 99th percentile of 90 s, 0.46 % of the samples exceed two minutes.
 Duration heavy_tail(Duration median, Duration percentile_99, std::uint64_t bits);
 
 }  // namespace redeliver::sim

@@ -26,7 +26,8 @@ const Histogram* Histogram::of(std::vector<Bucket> buckets) {
 }
 
 Duration Histogram::sample(std::uint64_t bits) const {
-    // The whole part chooses one of all that were counted, the fraction its place in the bucket.
+    // `chosen` is a 64.64 fixed-point index into all measurements. Its integer part selects the
+    // bucket, and its offset within that bucket's count gives the position in the bucket's range.
     const Wide chosen = static_cast<Wide>(bits) * sums_.back();
     const auto which = static_cast<std::uint64_t>(chosen >> 64);
     const auto at =

@@ -7,10 +7,10 @@
 
 namespace redeliver::sim {
 
-/// How often durations were measured.
+/// A distribution of durations, given as counts of measurements in buckets.
 class Histogram {
 public:
-    /// So many from `from` to `to`, both included, each as likely as the others.
+    /// `count` measurements, spread uniformly from `from` to `to`, both included.
     struct Bucket {
         Duration from{};
         Duration to{};
@@ -18,18 +18,19 @@ public:
         auto operator<=>(const Bucket&) const = default;
     };
 
-    /// The buckets are in ascending order and hold something.
+    /// The buckets must be in ascending order, and their total count must not be zero.
     explicit Histogram(std::vector<Bucket> buckets);
-    /// The one of these buckets, which is kept as long as the program: equal ones are the same.
+    /// Returns an interned histogram that lives until the program exits. Equal buckets give the
+    /// same pointer.
     static const Histogram* of(std::vector<Bucket> buckets);
 
     const std::vector<Bucket>& buckets() const { return buckets_; }
-    /// Of 64 uniform bits.
+    /// Samples a duration, using 64 uniform random bits.
     Duration sample(std::uint64_t bits) const;
 
 private:
     std::vector<Bucket> buckets_;
-    std::vector<std::uint64_t> sums_;  ///< Of the counts, up to each bucket.
+    std::vector<std::uint64_t> sums_;  ///< The cumulative counts, up to and including each bucket.
 };
 
 }  // namespace redeliver::sim

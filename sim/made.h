@@ -4,8 +4,8 @@
 
 namespace redeliver::sim {
 
-/// Hands what a function returns to `emplace` and its kin, so that it is built in its place and
-/// never moved. To move a command or a reply costs about as much as to execute it.
+/// Wraps a function so that `emplace` and similar calls construct its result in place, without a
+/// move. Moving a command or a reply costs about as much as executing the command.
 template <class Make>
 struct Made {
     Make make;

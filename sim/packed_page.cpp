@@ -15,7 +15,7 @@ namespace {
 using Word = std::uint32_t;
 constexpr unsigned word_bits = 32;
 
-/// So many bits of a column, from this one on.
+/// A bit range of a column that differs between rows: `bits` bits, starting at bit `shift`.
 struct Varying {
     std::uint16_t column;
     std::uint8_t shift;
@@ -51,8 +51,9 @@ std::vector<Word> differences(std::span<const std::byte> rows, std::size_t row_b
     return all;
 }
 
-/// Appends what varies of a column, and returns what that is added to. A number is best taken as a
-/// whole; digits and flags differ in a few bits of each byte.
+/// Appends the column's Varying descriptors to `head`, and returns the base value that the offsets
+/// are added to. Picks the shorter of two encodings: one offset for the whole word, which suits
+/// numbers, or one for each byte, which suits digits and flags.
 Word describe(std::uint16_t column, Word least, Word last, Word differs, std::vector<Word>& head) {
     std::array<Varying, sizeof(Word)> bytes{};
     unsigned bits_of_bytes = 0;

@@ -71,7 +71,7 @@ void PackedRows::pack_due() {
     }
     for (auto due = due_.begin(); due != due_.end() && due->first <= time_;) {
         Page& page = pages_[due->second];
-        if (&page == &pages_.back()) {  // It is still being filled.
+        if (&page == &pages_.back()) {  // The last page is still being filled.
             ++due;
             continue;
         }

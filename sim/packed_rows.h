@@ -11,37 +11,41 @@
 
 namespace redeliver::sim {
 
-/// Rows of bytes that grow at the end, of which the old ones are packed. Whoever comes back to one
-/// finds it as it was left: its page is opened again, each time for twice as long. Time is counted
-/// in pages that were opened, so that it passes for a backlog too.
+/// A growing array of equal-sized rows that compresses its old pages (see PackedPage). Accessing a
+/// packed row unpacks ("opens") its page, which then stays open twice as long as the last time.
+/// Time is measured in pages opened, not in rows added, so it also advances while a backlog is
+/// worked off.
 ///
-/// The first rows, which are all that most trials have, lie in small pages that are never packed.
+/// The first rows, which are all that most trials have, are in small pages that are never packed.
 class PackedRows {
 public:
-    /// So many rows from a multiple of it on lie side by side.
+    /// Rows are contiguous in memory within each aligned group of this many.
     static constexpr std::size_t small_rows = 16;
 
-    /// Those that have something to pack: for an owner of many, who need not ask each.
+    /// A list to which a PackedRows adds itself when it may have pages to pack. An owner of many
+    /// then need not poll each one.
     using Aged = std::vector<PackedRows*>;
 
     explicit PackedRows(std::size_t row_bytes, Aged* aged = nullptr)
         : row_bytes_(PackedPage::padded(row_bytes)), aged_(aged) {}
 
     std::size_t size() const { return size_; }
-    /// New rows, for the caller to fill: always as many, and a divisor of `small_rows`.
+    /// Appends uninitialized rows, and returns the first. `rows` must be the same in every call,
+    /// and must divide `small_rows`.
     void* grow(std::size_t rows = 1) {
         void* const first = (*this)[size_];
         size_ += rows;
         return first;
     }
-    /// The row stays there until `pack_old`.
+    /// Opens the row's page if it is packed. The pointer is valid until the next `pack_old`.
     [[gnu::always_inline]] void* operator[](std::size_t row) const {
         const std::size_t within = row - recent_.first;
         return within < recent_.rows ? recent_.bytes + within * row_bytes_ : look_up(row);
     }
-    /// The row where it lies, or a copy with its padding in `room`: it opens nothing.
+    /// Reads a row without opening its page. Returns the row itself if the page is open. Otherwise
+    /// unpacks the row into `room`, which must have space for its padding too.
     const void* peek(std::size_t row, void* room) const { return peek(row, room, {0, row_bytes_}); }
-    /// The same for who reads only this part of it.
+    /// Like the overload above, but only `part` of the returned row is valid.
     const void* peek(std::size_t row, void* room, PackedPage::Part part) const {
         if (row < page_rows) return &small_[row / small_rows][row % small_rows * row_bytes_];
         const Page& page = pages_[row / page_rows - 1];
@@ -49,8 +53,8 @@ public:
         page.packed.read(row % page_rows, room, part);
         return room;
     }
-    /// Visits (number, row) for all, in order, for who reads only this part of them. It opens
-    /// nothing.
+    /// Calls `visit(index, row)` for every row in order, without opening any page. Only `part` of
+    /// each row is valid.
     template <class Visit>
     void peek_all(PackedPage::Part part, Visit visit) const {
         std::vector<std::byte> room;
@@ -63,7 +67,7 @@ public:
         }
     }
 
-    /// False when every row is still where it was.
+    /// Packs the pages that have been open long enough. Returns false if no row can have moved.
     bool pack_old() {
         if (!has_aged_) return false;
         pack_due();
@@ -71,22 +75,22 @@ public:
     }
     std::size_t open_pages() const { return due_.size(); }
 
-    /// For tests: every row moves at every `pack_old`, and what it leaves behind is overwritten. A
-    /// reference that is kept too long then fails in a trial of any size.
+    /// For tests: every `pack_old` moves every row and overwrites its old memory. A reference that
+    /// is kept too long then fails even in a small trial.
     static inline bool packs_always = false;
 
-    /// Keeps the small pages.
+    /// Removes all rows, but keeps the small pages allocated.
     void clear();
 
 private:
     static constexpr std::size_t page_rows = 512;
 
     struct Page {
-        std::unique_ptr<std::byte[]> open;  // One of these two.
+        std::unique_ptr<std::byte[]> open;  // The rows are either here or in `packed`.
         PackedPage packed;
         std::size_t stays_open = 6;
     };
-    /// The page that was asked for last.
+    /// A cache of the page that was accessed last.
     struct Recent {
         std::size_t first = 0;
         std::size_t rows = 0;
@@ -109,7 +113,8 @@ private:
     mutable std::size_t time_ = 0;
     mutable std::vector<std::unique_ptr<std::byte[]>> small_;
     mutable std::vector<Page> pages_;
-    mutable std::multimap<std::size_t, std::size_t> due_;  // When, and which page.
+    // The open pages, keyed by the `time_` at which to pack them.
+    mutable std::multimap<std::size_t, std::size_t> due_;
 };
 
 }  // namespace redeliver::sim

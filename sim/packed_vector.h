@@ -8,8 +8,9 @@
 
 namespace redeliver::sim {
 
-/// A vector of something for each message, of which there may be millions. References hold until
-/// the owner of `aged` packs what is old; without one nothing is packed.
+/// A vector for per-message data, which compresses old elements because there may be millions.
+/// References stay valid until the owner of `aged` calls PackedRows::pack_old. If `aged` is null,
+/// nothing is compressed.
 template <class T>
 class PackedVector {
 public:
@@ -20,16 +21,18 @@ public:
     const T& operator[](std::size_t index) const { return *static_cast<const T*>(rows_[index]); }
     T& operator[](std::size_t index) { return *static_cast<T*>(rows_[index]); }
 
-    /// For whoever goes through all of them once: it leaves packed what is packed.
+    /// Returns a copy of an element, and leaves its page packed. Use this for one pass over all
+    /// elements.
     T copy_of(std::size_t index) const {
         alignas(T) std::array<std::byte, PackedPage::padded(sizeof(T))> room;
         return *static_cast<const T*>(rows_.peek(index, room.data()));
     }
 
-    /// The first of so many fresh elements at the end: see PackedRows::grow.
+    /// Appends `count` value-initialized elements, and returns the first. See PackedRows::grow.
     template <std::size_t count = 1>
     T& grow() {
-        // Padding is packed like all else, and that of a static is zero.
+        // Padding bytes are compressed too, so they should be constant. Copy from a static, whose
+        // padding is zero.
         static_assert(std::is_trivially_copyable_v<T>);
         struct Padded {
             alignas(T) alignas(4) T value{};

@@ -6,8 +6,8 @@
 
 namespace redeliver::sim {
 
-/// First in, first out, for small values of which there are mostly a few: unlike a deque it
-/// allocates nothing as they pass through.
+/// A FIFO ring buffer for a few small values. Unlike std::deque, it allocates only when it grows,
+/// not as values pass through.
 template <class T>
 class Queue {
 public:
@@ -18,7 +18,7 @@ public:
             widen();
         at(end_++) = value;
     }
-    /// It must not be empty.
+    /// The queue must not be empty.
     T pop() { return at(first_++); }
 
     template <class Unwanted>
@@ -39,7 +39,7 @@ private:
     }
 
     std::vector<T> ring_;
-    std::size_t room_ = 0;  // A power of two.
+    std::size_t room_ = 0;  // The capacity: 0 or a power of two.
     std::size_t first_ = 0;
     std::size_t end_ = 0;
 };

@@ -12,8 +12,8 @@ template <std::size_t bytes>
            std::memcmp(one + size - bytes, other + size - bytes, bytes) == 0;
 }
 
-/// As `==`, for names that are compared in every request: most of them are two words at most, and
-/// need no call of memcmp.
+/// A faster `==` for the names that every request compares. Most are at most 16 bytes long, and
+/// those of 4 to 16 bytes are compared inline, without a call to memcmp.
 [[gnu::always_inline]] inline bool same_text(std::string_view one, std::string_view other) {
     const std::size_t size = one.size();
     if (size != other.size()) return false;

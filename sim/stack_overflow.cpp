@@ -13,8 +13,9 @@ namespace {
 
 struct sigaction before {};
 
-/// The faulting instruction then runs again, and ends the program as ever. Whatever printing needs
-/// is there: the fault struck in the code of a user, on a stack that nobody goes back to.
+/// Reports a stack overflow, and restores the previous handler. The faulting instruction then runs
+/// again and kills the program as usual. Calling fprintf here is acceptable: the overflow happened
+/// in user code, on a stack that never resumes.
 // NOLINTNEXTLINE(misc-const-correctness): the type of a handler.
 void name_whose_stack_it_was(int signal, siginfo_t* info, void*) {
     const Process* const who = Process::on_stack();
@@ -37,7 +38,7 @@ bool handle_signal() {
     return sigaction(SIGSEGV, &handler, nullptr) == 0;
 }
 
-/// What a handler runs on where there is no stack left.
+/// An alternate stack for the signal handler, which cannot run on the stack that has overflowed.
 class SignalStack {
 public:
     SignalStack() {

@@ -2,9 +2,9 @@
 
 namespace redeliver::sim {
 
-/// From now on, when a process of this thread needs more stack than it has, the program says whose
-/// it was and when before it dies of SIGSEGV. Where somebody handles that signal already, such as
-/// AddressSanitizer, it is left to them.
+/// Installs a SIGSEGV handler for this thread's simulated processes. If one overflows its stack,
+/// the program prints its name and the simulated time before it dies. Does nothing if the signal
+/// already has a handler, such as AddressSanitizer's.
 void name_stack_overflows();
 
 }  // namespace redeliver::sim

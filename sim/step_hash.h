@@ -11,9 +11,9 @@ namespace redeliver::sim {
 /// The bytes of a step, as they are hashed.
 using StepWords = std::array<std::uint64_t, sizeof(Step) / sizeof(std::uint64_t)>;
 
-/// XXH3_64bits_withSeed of these 64 bytes, with the library's secret. It is spelled out so that the
-/// words stay in registers, and what is zero in all steps of a kind costs nothing; a test compares
-/// it with the library.
+/// XXH3_64bits_withSeed of these 64 bytes, with xxHash's default secret. It is written out here so
+/// that the words stay in registers, and the compiler can fold the words that are always zero for a
+/// kind of step. A test compares it with the library.
 [[gnu::always_inline]] inline std::uint64_t step_hash(const StepWords& words, std::uint64_t seed) {
     std::uint64_t sum = sizeof words * 0x9e37'79b1'85eb'ca87;
     sum += folded_product(words[0] ^ (0xbe4b'a423'396c'feb8 + seed),

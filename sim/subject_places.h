@@ -10,13 +10,14 @@
 
 namespace redeliver::sim {
 
-/// Gives subjects places from 0 on, in the order of their first use. Their numbers say nothing
-/// about time, and tables by place have what is over at the front, where it can be packed.
+/// Assigns each subject a dense index (its "place"), from 0, in order of first use. A subject's own
+/// number says nothing about when it is used. In a table that is indexed by place, finished
+/// subjects collect at the front, where they can be compressed (see PackedRows).
 class SubjectPlaces {
 public:
     static constexpr std::uint32_t nowhere = 0xffff'ffff;
 
-    /// A new place at its first use.
+    /// Returns the subject's place, and assigns the next free one at its first use.
     std::uint32_t operator[](Subject subject) {
         const std::uint32_t place = find(subject);
         return place != nowhere ? place : add(subject);
@@ -25,7 +26,7 @@ public:
         const std::vector<std::uint32_t>& places = places_[series_of(subject)];
         return number_of(subject) < places.size() ? places[number_of(subject)] : nowhere;
     }
-    /// Up to the last subject of the series that has a place.
+    /// The places of a series, indexed by subject number, up to the last subject that has one.
     std::span<const std::uint32_t> by_number(std::uint32_t series) const {
         return {places_[series].data(), ends_[series]};
     }

@@ -34,7 +34,8 @@ public:
     /// Whether `await` would return without waiting.
     bool is_ready() const { return !Network::is_valid(id_) || network_->is_decided(id_); }
 
-    /// Blocks until the fate of the request is known. Call it once, on the node that sent it.
+    /// Blocks until the reply arrives, or the request is refused or lost. Call it only once, on the
+    /// node that sent the request.
     Outcome<Reply> await(Process& self) {
         if (!Network::is_valid(id_)) return Outcome<Reply>(Fate::refused);
         const Fate fate = network_->collect(self, id_);

@@ -101,7 +101,8 @@ void Fiber::resume() {
     if (!saved.is_suspended) abandon();
 }
 
-// Asyncify leaves a function alone if it calls these imports, so the two must not be inlined.
+// Asyncify does not instrument a function that calls its imports, so switch_in() and suspend() must
+// not be inlined into their callers.
 [[gnu::noinline]] void Fiber::switch_in() {
     auto& saved = *static_cast<SavedFrames*>(self_);
     const std::uintptr_t outer = emscripten_stack_get_current();
@@ -112,7 +113,7 @@ void Fiber::resume() {
     _emscripten_stack_restore(outer);
 }
 
-// It is called twice for each wait: once to leave, and once more at the end of the rewind.
+// suspend() runs twice for each wait: once to start the unwind, and once at the end of the rewind.
 [[gnu::noinline]] void Fiber::suspend() {
     auto& saved = *static_cast<SavedFrames*>(self_);
     saved.is_suspended = !saved.is_suspended;
