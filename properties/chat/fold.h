@@ -5,8 +5,9 @@
 
 namespace redeliver::properties {
 
-/// A promise that says by its functions `on` which kinds of step it observes, and has every loss
-/// noted before it sees it.
+/// Base class of the chat system's promises. `Self` defines an overload `on(step, payload)` for
+/// each kind of step that it observes. When a server loses data, the loss is recorded before `on`
+/// is called, so that a violation that it causes can be excused.
 template <class Self>
 class Fold : public Promise {
 public:
@@ -14,7 +15,7 @@ public:
         note_loss(step);
         JudgedKinds::show(static_cast<Self&>(*this), step);
     }
-    /// The same for who knows its kind.
+    /// Like `observe`, for a caller that knows the kind of the step at compile time.
     template <sim::Payload P>
     void observe_as(const sim::Step& step, const P& what) {
         if constexpr (sim::contains(losses, P::kind)) note_loss(step);

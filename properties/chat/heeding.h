@@ -9,29 +9,31 @@
 
 namespace redeliver::properties {
 
-/// Whoever follows the chat back end has a function `on(step, payload)` for each kind of step that
-/// it heeds. So whoever knows the kind of a step hands it on without anybody's asking again.
+/// An observer of the chat system defines an overload `on(step, payload)` for each kind of step
+/// that it handles. This concept tests for that overload, so a caller that knows the payload type
+/// can call the observer without a dispatch at run time.
 template <class Observer, class P>
 concept Heeds = requires(Observer& observer, const sim::Step& step, const P& what) {
     observer.on(step, what);
 };
 
-/// Nothing for an observer that does not heed this kind.
+/// Passes the step to the observer. Does nothing if the observer has no `on` for this kind.
 template <class Observer, sim::Payload P>
 void show(Observer& observer, const sim::Step& step, const P& what) {
     if constexpr (Heeds<Observer, P>) observer.on(step, what);
 }
 
+/// A compile-time list of step kinds, given by their payload types.
 template <sim::Payload... P>
 struct Kinds {
     template <class Observer>
     static constexpr sim::KindMask heeded_by = ((Heeds<Observer, P> ? sim::kinds_of<P> : 0) | ...);
 
-    /// One `Each` for each kind.
+    /// The type `std::tuple<Each<P1>, Each<P2>, ...>`, with one element for each kind.
     template <template <class> class Each>
     using Tuple = std::tuple<Each<P>...>;
 
-    /// Shows a step of any kind.
+    /// Finds the kind of the step at run time, and calls the observer's `on` for that kind, if any.
     template <class Observer>
     static void show(Observer& observer, const sim::Step& step) {
         (show_as<P>(observer, step) || ...);
@@ -46,7 +48,8 @@ private:
     }
 };
 
-/// All that can be heeded: an `on` for another kind would never be called.
+/// Every kind of step that an observer can handle. An `on` overload for a kind that is missing here
+/// is never called.
 using JudgedKinds =
     Kinds<sim::Sent, sim::Arrived, sim::Crashed, sim::Restarted, sim::Paused, sim::Resumed,
           sim::Cut, sim::Lost, sim::Refused, sim::Stalled, sim::Dropped, sim::ConnectionReset,

@@ -16,7 +16,8 @@ using sim::Subject;
 
 namespace {
 
-/// Whoever has published a message so often gets nowhere by doing it again.
+/// Once a run has been published more often than this, clearing its entries from the pending list
+/// no longer counts as progress.
 constexpr std::uint32_t hopeful_publications = 1'000;
 
 }  // namespace
@@ -85,7 +86,8 @@ void Ledger::close(Intention& intention) {
     if (!intention.is_under_way) return;
     intention.is_under_way = false;
     NodeTally& user = node(intention.user);
-    if (intention.user_crashes != user.crashes) return;  // It ended with the user's crash.
+    // The user's crash has already removed this submission from the counts.
+    if (intention.user_crashes != user.crashes) return;
     sim::ensure(user.under_way > 0 && under_way_ > 0, "what is closed was under way");
     --user.under_way;
     --under_way_;
@@ -170,7 +172,7 @@ Biography* Ledger::follow(const Step& step, const P& what) {
         return nullptr;
     }
     Biography& run = runs_[step.subject];
-    // Otherwise a trial would never end in which a message is published for ever.
+    // Without the limit, a message that is republished forever would keep the trial from ending.
     if (is_shorter && run.publications <= hopeful_publications) last_progress_ = step.at;
     run.dead_letters += static_cast<std::uint32_t>(streams_.dead_letters() - dead_letters_before);
     return &run;
@@ -260,12 +262,12 @@ void add(Totals& totals, const Biography& run) {
     totals.unexpected += run.was_accepted ? 0 : run.effects;
 }
 
-/// Whether no worker can ever answer it.
+/// Whether the work on a message with this content can never succeed.
 bool is_hopeless(model::Content content) {
     return content == model::Content::poison || content == model::Content::killer;
 }
 
-/// What became of one message under all its ids.
+/// The combined outcome of one message. A user's retries can give it several run ids.
 struct Handled {
     std::uint64_t replies = 0;
     std::uint64_t executions = 0;

@@ -33,7 +33,7 @@ void NoAcknowledgementBeforeEffect::on(const sim::Step& step, const model::DeadL
 }
 
 void NoAcknowledgementBeforeEffect::on(const sim::Step& step, const model::Acknowledged&) {
-    if (!model::is_run(step.subject)) return;  // An entry that carries no run is owed nothing.
+    if (!model::is_run(step.subject)) return;  // An entry without a run id needs no effect.
     matters();
     Run& run = runs_[step.subject];
     if (run.has_effect()) {
@@ -52,7 +52,7 @@ void NoAcknowledgementBeforeEffect::on(const sim::Step& step, const model::Datab
         run.is_terminal = is_terminal(forgot.now);
     }
     if (!run.is_acknowledged || run.has_effect()) return;
-    run.is_acknowledged = false;  // Told once.
+    run.is_acknowledged = false;  // Report this violation only once.
     breach(step, step.subject,
            [] { return "was acknowledged before what had come of it was durable"; });
 }

@@ -5,9 +5,9 @@
 
 namespace redeliver::properties {
 
-/// `no_run_lost`: the second headline promise. A run that had a row once, or whose id a user was
-/// told, must end as failed, or as done with a reply. That holds even if the database loses the
-/// row.
+/// `no_run_lost`, one of the four main promises: a run must end as failed, or as done with a reply.
+/// This applies to every run that ever had a row, or whose id was returned to a user, even if the
+/// database later loses the row.
 class NoRunLost final : public Fold<NoRunLost> {
 public:
     explicit NoRunLost(const Terms& terms = {});

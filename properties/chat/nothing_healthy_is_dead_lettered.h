@@ -5,9 +5,12 @@
 
 namespace redeliver::properties {
 
-/// `nothing_healthy_is_dead_lettered`: also not when its workers crash or stall again and again. A
-/// flaky message counts as healthy when its work fails less often than the poison threshold. A run
-/// that workers look for and that never has a row does not, for no attempt can deal with it.
+/// `nothing_healthy_is_dead_lettered`: a healthy message must not be dead-lettered, even if its
+/// workers crash or stall repeatedly. A flaky message counts as healthy if its work fails fewer
+/// times than the poison threshold.
+///
+/// A run is exempt if a worker looked for its row and the row never appears, because no retry could
+/// process such a run.
 class NothingHealthyIsDeadLettered final : public Fold<NothingHealthyIsDeadLettered> {
 public:
     explicit NothingHealthyIsDeadLettered(const Terms& terms = {});
@@ -29,7 +32,7 @@ private:
 
     struct Row {
         bool is_there = false;
-        bool was_missed = false;  ///< By a worker that looked for it.
+        bool was_missed = false;  ///< A worker looked for the row and did not find it.
         bool is_dead_lettered = false;
     };
 

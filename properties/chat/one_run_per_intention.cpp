@@ -26,7 +26,8 @@ void OneRunPerIntention::on(const sim::Step& step, const model::Accepted& accept
         intention.first = step.subject;
         return;
     }
-    // Of a message whose first row was lost, a second one is the cure.
+    // If a server lost the first run, a second run is the correct recovery. In a story that excuses
+    // such losses, attribute the violation to the first run, so that it is excused too.
     const bool is_cure = is_excused(intention.first);
     breach(step, is_cure ? intention.first : step.subject, [&] {
         return fmt::format("was accepted for the same message as {}", run_text(intention.first));

@@ -14,10 +14,10 @@ namespace redeliver::properties {
 
 namespace {
 
-/// A tuple whose elements are all made of the same.
+/// Returns a tuple in which every element is constructed from `from`.
 template <class... Each, class From>
 std::tuple<Each...> each_made_of(std::type_identity<std::tuple<Each...>>, From& from) {
-    // `from`, once for each.
+    // The conditional type is always `From&`. It mentions `Each` only to repeat `from` per element.
     return std::tuple<Each...>(std::conditional_t<true, From&, Each>(from)...);
 }
 
@@ -29,7 +29,7 @@ constexpr sim::KindMask heeded_besides_poison(std::type_identity<std::tuple<Each
 
 }  // namespace
 
-/// The promises, and who shows each kind of step to everybody.
+/// Owns the promises, and the sinks that pass each kind of step to all observers.
 class Panel::Seats {
 public:
     Seats(Panel& panel, const Terms& terms)
@@ -54,7 +54,8 @@ public:
     }
 
 private:
-    /// The sink of one kind. Nobody does much with a step, so all of it becomes one function.
+    /// The sink for one kind of step. Each observer does little work per step, so all their
+    /// handlers are inlined into this one `observe` function.
     template <class P>
     class Usher final : public sim::StepSink {
     public:
@@ -73,7 +74,8 @@ private:
 
     template <class P>
     void show_all(const sim::Step& step, const P& what) {
-        // Rare paths ask how the streams were before a step, and promises how they are after it.
+        // The order matters. The ledger updates the streams: rare paths need their state before the
+        // step, and promises need their state after it.
         show(panel_.paths_, step, what);
         show(panel_.ledger_, step, what);
         std::apply([&](auto&... each) { (each.observe_as(step, what), ...); }, promises_);

@@ -11,11 +11,12 @@
 
 namespace redeliver::properties {
 
-/// The ledger, the rare paths and all promises of the chat back end, watching one trial after the
-/// other.
+/// Groups the observers of a chat trial: the ledger, the rare paths and all promises. One panel is
+/// reused from trial to trial.
 ///
-/// Each comes to what it would alone. But they share the rows of the runs and the ledger's view of
-/// the streams, and a step costs one call, in which it is shown to all who heed its kind.
+/// Each observer gives the same result as it would alone, but the group is faster. The observers
+/// share their per-run storage and the ledger's view of the streams, and a single virtual call
+/// passes a step to all that handle its kind.
 class Panel {
 public:
     explicit Panel(const Terms& terms);
@@ -23,15 +24,16 @@ public:
     Panel(const Panel&) = delete;
     Panel& operator=(const Panel&) = delete;
 
-    /// Forgets every step, and from now on is shown those of this recorder, which has to be there
-    /// until the last verdict.
+    /// Resets all observers and subscribes them to `recorder`. The recorder must stay alive until
+    /// the last call of `conclude`.
     void watch(sim::Recorder& recorder, const RarePaths::Servers& servers);
-    /// The same for who will ask only the ledger.
+    /// Like `watch`, but resets and subscribes only the ledger. Use it if you need no verdicts.
     void keep_ledger(sim::Recorder& recorder);
 
     const Ledger& ledger() const { return ledger_; }
     const RarePaths& paths() const { return paths_; }
-    /// Once for each, after the last step: of the promise at this place of `promises()`.
+    /// Returns the verdict of the promise at this index of `promises()`. Call it once per promise,
+    /// after the last step.
     Verdict conclude(std::size_t promise, sim::Ending ending);
 
 private:

@@ -25,7 +25,8 @@ constexpr auto makers = makers_of(std::type_identity<Promises>{});
 std::vector<PromiseInfo> ask_all() {
     std::vector<PromiseInfo> infos;
     for (const Make make : makers) {
-        const auto property = make({});  // Its texts outlive it: they are literals.
+        // The views below outlive `property`: they point to literals.
+        const auto property = make({});
         const std::string_view name = property->name();
         infos.push_back(
             {.name = name,
@@ -33,7 +34,7 @@ std::vector<PromiseInfo> ask_all() {
              .broken_by = property->broken_by(),
              .is_cost = name == "work_is_executed_once" || name == "work_never_overlaps" ||
                         name == "poison_work_is_bounded",
-             // Most stories submit nothing twice.
+             // Only a resubmission tests this promise, and most stories have none.
              .may_be_vacuous = name == "one_run_per_intention",
              .excused_if = name == "poison_is_isolated"
                                ? "a fault interrupted the delivery, or another worker claimed it"

@@ -19,7 +19,7 @@
 
 namespace redeliver::properties {
 
-/// Every promise there is, the four of the headline first.
+/// All promises of the chat system. The four main ones come first.
 using Promises = std::tuple<ExactlyOneReply, NoRunLost, PoisonIsIsolated, RepliesKeepSessionOrder,
                             NothingHealthyIsDeadLettered, WorkIsExecutedOnce, WorkNeverOverlaps,
                             PendingListDrains, StreamGrowthIsBounded, NoAcknowledgementBeforeEffect,

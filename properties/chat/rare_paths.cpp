@@ -137,7 +137,7 @@ void RarePaths::interrupted(const Step& step, sim::OperationKind operation) {
     const bool inserts = is_one_of(operation, {Operation::insert_run, Operation::commit});
     const bool publishes = is_one_of(operation, {Operation::xadd, Operation::insert_outbox});
     if ((!inserts && !publishes) || !model::is_run(step.subject)) return;
-    // A gateway inserts on behalf of the message, and may not know yet what its run is called.
+    // Look the run up by its message: during the INSERT, the gateway may not know the run id yet.
     Message& message = intentions_[model::intention_of(step.subject)];
     if (message.last_run != Subject::none) {
         const Run& run = runs_[message.last_run];
@@ -153,7 +153,7 @@ void RarePaths::on(const Step& step, const model::Submitted& submitted) {
     if (!model::is_run(step.subject)) return;
     messages_.on(step, submitted);
     if (submitted.attempt > 1) reach(RarePath::retried_submission);
-    // What the gateway does from now on it does for this attempt.
+    // A new attempt begins, so forget any INSERT of an earlier attempt whose outcome was unknown.
     intentions_[model::intention_of(step.subject)].insert_in_doubt = NodeId::none;
 }
 
@@ -177,7 +177,8 @@ void RarePaths::on(const Step& step, const model::Accepted& accepted) {
     Message& message = intentions_[accepted.intention];
     if (++message.runs > 1) reach(RarePath::second_run_for_one_message);
     message.last_run = step.subject;
-    // Its gateway had lost touch before the commit took effect, and will not publish it.
+    // The gateway crashed or stopped waiting before this commit took effect, so it will not publish
+    // the run.
     if (std::exchange(message.insert_in_doubt, NodeId::none) == step.actor && !run.is_published)
         reach(RarePath::insert_without_publish);
 }
@@ -254,7 +255,7 @@ void RarePaths::on(const Step& step, const model::Reread&) {
 }
 
 void RarePaths::on(const Step& step, const model::Claimed& claim) {
-    claimed(step, claim);  // By whom the entry belonged to before.
+    claimed(step, claim);  // Call this first: it needs the entry's owner from before the claim.
     delivered(step);
 }
 
@@ -322,7 +323,7 @@ void RarePaths::claimed(const Step& step, const model::Claimed& claimed) {
     const Node& owner = node(row->holder);
     if (!owner.is_alive || owner.crashed > row->since)
         return reach(RarePath::claimed_from_a_dead_worker);
-    if (row->holder == step.actor) return;  // It took its own entry again.
+    if (row->holder == step.actor) return;  // The worker claimed its own entry.
     reach(RarePath::claimed_from_a_live_worker);
     if (owner.is_paused || owner.paused > row->since) reach(RarePath::paused_past_threshold);
     if (std::ranges::count(owner.working_on, step.subject) > 0) {

@@ -14,7 +14,8 @@ bool ends_a_run(model::Status status) {
 }  // namespace
 
 void Traffic::observe(const sim::Step& step) {
-    // An XADD that trims adds first: the stream is as long as its next reader would find it.
+    // An XADD with trimming adds the entry first and trims afterwards. No reader can see the length
+    // in between, so do not measure it.
     const bool trims_at_once =
         step.kind == model::EntryRemoved::kind && grown_ && step.number == last_ + 1;
     if (!trims_at_once) measure();
@@ -49,7 +50,7 @@ void Traffic::added(const sim::Step& step) {
 }
 
 void Traffic::handed_to(sim::NodeId worker, const sim::Step& step) {
-    if (step.subject == sim::Subject::none) return;  // An entry that says nothing of a message.
+    if (step.subject == sim::Subject::none) return;  // The entry carries no run id.
     messages_[step.subject].holder = worker;
     held_.add(worker, step.subject, [&](sim::Subject each) {
         const Handling& message = messages_[each];
@@ -71,7 +72,7 @@ void Traffic::finished(const sim::Step& step) {
 void Traffic::crashed(const sim::Step& step) {
     for (const sim::Subject subject : held_.take(step.actor)) {
         Handling& message = messages_[subject];
-        // Whoever claimed it meanwhile goes on.
+        // The crash does not interrupt a message that another worker has claimed in the meantime.
         if (message.holder != step.actor || message.is_over || message.left_at) continue;
         message.left_at = step.at;
         ++strain_.interrupted;

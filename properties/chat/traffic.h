@@ -12,8 +12,9 @@
 
 namespace redeliver::properties {
 
-/// The meter of the chat system. A message counts as taken up again when the work on it begins,
-/// which in a batch can be long after the claim.
+/// Measures the chat system's backlog, redeliveries and recovery times. A message that a crash
+/// interrupted counts as recovered when work on it starts again. In a batch, that can be long after
+/// the claim.
 class Traffic final : public StrainMeter {
 public:
     static constexpr sim::KindMask kinds =
@@ -29,7 +30,8 @@ private:
         sim::NodeId holder = sim::NodeId::none;
         bool is_over = false;
         bool was_published = false;
-        std::optional<sim::Instant> left_at = {};  ///< By a crash; until it is taken up again.
+        /// When a crash interrupted the message. Cleared when a worker resumes it.
+        std::optional<sim::Instant> left_at = {};
     };
 
     void measure();
@@ -42,7 +44,8 @@ private:
     Strain strain_;
     Streams streams_;
     LagMeter lag_;
-    std::optional<sim::Name> grown_;  ///< The stream of the last XADD, until it is measured.
+    /// The stream of the last XADD, until `measure` has recorded its length.
+    std::optional<sim::Name> grown_;
     sim::StepNumber last_ = sim::no_step;
     sim::Instant last_at_{};
     std::map<sim::Subject, Handling> messages_;

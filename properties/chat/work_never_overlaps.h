@@ -8,9 +8,9 @@
 
 namespace redeliver::properties {
 
-/// `work_never_overlaps`: what locks and leases are for. Work may be begun again, but not while
-/// somebody is still at work on the same run. A crash ends work; a pause does not, for whoever was
-/// paused goes on with it.
+/// `work_never_overlaps`: the guarantee that locks and leases are meant to give. Work on a run may
+/// be repeated, but must not start while an earlier execution is still in progress. A crash ends an
+/// execution. A pause does not, because the worker continues when it resumes.
 class WorkNeverOverlaps final : public Fold<WorkNeverOverlaps> {
 public:
     explicit WorkNeverOverlaps(const Terms& terms = {});
@@ -22,9 +22,9 @@ public:
 private:
     struct Run {
         bool is_worked_on = false;
-        std::uint32_t execution = 0;  ///< The last that was begun.
+        std::uint32_t execution = 0;  ///< Number of the most recently started execution.
         sim::NodeId worker{};
-        std::uint32_t life = 0;  ///< Of the worker, when it began.
+        std::uint32_t life = 0;  ///< The worker's crash count when that execution started.
     };
 
     void clear() override;
