@@ -26,8 +26,8 @@ template <class Make>
     kept = SharedCommand(make);
 }
 
-/// The command that is kept, to be changed. Where there is none, or somebody still holds it, what
-/// `make` returns takes its place.
+/// Returns the cached command `kept`, so that the caller can modify it and send it again. If there
+/// is none yet, or it is still shared with another owner, `make()` first creates a new one.
 template <class Make, class Command = std::invoke_result_t<Make>>
 Command& reuse(SharedCommand& kept, Make make) {
     if (kept.unshared<Command>() == nullptr) [[unlikely]]
@@ -128,7 +128,8 @@ sim::Outcome<BrokerClient::Batch> BrokerClient::read(Operation operation,
                                                      const std::string& consumer, EntryId after,
                                                      std::uint32_t count,
                                                      std::optional<sim::Duration> block) {
-    // The server goes on sharing a read that blocked, so reads are replaced and never changed.
+    // The server keeps a reference to a read that blocked. So a cached read is never modified: if
+    // the arguments differ, it is replaced.
     const auto prepare = [&] {
         SharedCommand& kept = block ? blocking_read_ : read_;
         const auto* const last = kept.as<redis::Xreadgroup>();
@@ -230,7 +231,7 @@ sim::Outcome<Reply> BrokerClient::move_to_dead_letters(const DeadLetter& letter)
     if (!looked.arrived()) return looked;
     if (std::holds_alternative<redis::Text>(looked.value()))
         return acknowledge(letter.run, letter.original);
-    // In another session nothing would be watched.
+    // WATCH only applies to its own connection, so MULTI/EXEC must not be sent after a reconnect.
     const Sending how{.operation = Operation::exec,
                       .about = letter.run,
                       .continuity = sim::Network::Continuity::same_session};

@@ -51,7 +51,7 @@ void ChatDatabase::report(const database::Event& event) {
                    [&](const database::InsertAbsorbed& absorbed) { report_absorbed(absorbed); },
                    [&](const database::RolledBack& rolled_back) { report_rollback(rolled_back); },
                    [&](const database::Forgotten& forgotten) { report_forgotten(forgotten); },
-                   [](const auto&) {},  // Waits and commits show in what they let happen.
+                   [](const auto&) {},  // Lock waits and commits need no steps of their own.
                },
                event);
 }
@@ -116,7 +116,8 @@ void ChatDatabase::report_forgotten(const database::Forgotten& event) {
                    model::DatabaseForgot{.what = what, .now = now});
 }
 
-/// Runs by their names, statuses as words, and instants as times since the trial began.
+/// Formats a table cell for display: a run id as the run's name, a status as a word, and a
+/// timestamp as the time since the trial began.
 std::string ChatDatabase::cell_text(std::size_t table, std::size_t column,
                                     const model::database::Value& value) const {
     static const std::vector<sim::Series> runs = model::run_series();

@@ -6,13 +6,14 @@
 
 namespace redeliver::scenarios {
 
-/// The database of the chat back end: committed changes of its tables are what becomes of runs.
+/// The chat system's database. It records committed changes to its tables as steps, such as
+/// `Accepted` and `ReplyStored`, which the promises check.
 class ChatDatabase final : public model::DatabaseService {
 public:
     ChatDatabase(sim::World& world, model::database::Schema schema,
                  const model::database::Configuration& configuration, Replica replica);
 
-    /// Where the tables are that not every system has.
+    /// The ids of the tables that only some configurations have, such as the table of leases.
     const model::database::chat::OptionalTables& optional_tables() const { return tables_; }
     ChatStatements& statements() { return statements_; }
 

@@ -6,20 +6,20 @@
 
 namespace redeliver::scenarios {
 
-/// The statements that the chat back end sends for every message: prepared
-/// once for all its clients. DatabaseClient says what they do.
+/// The SQL statements that the chat system sends for every message. They are prepared once and
+/// shared by all clients. See DatabaseClient for what each does.
 struct ChatStatements {
     using Prepared = model::database::Prepared;
 
     explicit ChatStatements(const model::database::Schema& schema);
 
-    Prepared insert_run;               ///< Id, key, session.
-    Prepared find_run;                 ///< Id.
-    Prepared find_run_by_key;          ///< Key.
-    Prepared set_status;               ///< Id, status.
-    Prepared set_status_if_unsettled;  ///< Likewise.
-    Prepared insert_reply;             ///< Id, run, session.
-    Prepared insert_reply_or_nothing;  ///< Likewise.
+    Prepared insert_run;               ///< Parameters: run id, idempotency key, session.
+    Prepared find_run;                 ///< Parameter: run id.
+    Prepared find_run_by_key;          ///< Parameter: idempotency key.
+    Prepared set_status;               ///< Parameters: run id, status.
+    Prepared set_status_if_unsettled;  ///< Like `set_status`, but skips done and failed runs.
+    Prepared insert_reply;             ///< Parameters: reply id, run id, session.
+    Prepared insert_reply_or_nothing;  ///< Like `insert_reply`, with ON CONFLICT DO NOTHING.
     Prepared begin;
     Prepared commit;
 };

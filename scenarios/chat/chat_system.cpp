@@ -1,4 +1,5 @@
-// The chat back end as search, explanation and reports know it.
+// Implements SystemKind for the chat system. Searches, explanations and reports use the system
+// through that interface.
 
 #include <fmt/format.h>
 
@@ -53,7 +54,8 @@ bool is_owed(const PromiseVerdict& promise) {
            promise.verdict.breach == properties::Breach::owed;
 }
 
-/// Ends a trial when nothing is left to do, or when nothing has come of waiting.
+/// Decides when a chat trial ends, and collects its verdicts. A trial ends when no work is left, or
+/// when nothing has made progress for the quiet period.
 class ChatReferee final : public Referee {
 public:
     void watch(Deployment& deployment, const Scenario& scenario, const Plan& plan,
@@ -82,7 +84,8 @@ public:
     std::optional<sim::Ending> ending(sim::Instant now) const override {
         if (ledger().intentions() < messages_) return {};
         if (ledger().submissions_under_way() > 0) return {};
-        // Whoever was paused between its work and its next request has yet to do harm.
+        // Also wait for paused nodes: a worker that was paused after its work can still do harm
+        // with its next request, for example by storing a second reply.
         if (ledger().is_settled() && world_->network().in_flight_about_subjects() == 0 &&
             world_->injector().table().timed_left() == 0 && world_->loop().paused_nodes() == 0)
             return sim::Ending::settled;
@@ -140,7 +143,7 @@ private:
     sim::World* world_ = nullptr;
     std::size_t messages_ = 0;
     Duration quiet_{};
-    /// When the last message was submitted and the last fault was over.
+    /// The later of two times: the last planned submission, and the end of the fault window.
     sim::Instant last_strike_{};
 };
 

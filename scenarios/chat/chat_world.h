@@ -19,17 +19,17 @@
 
 namespace redeliver::scenarios {
 
-/// The chat back end of one trial: a world with the two servers and the cast, armed with the plan
-/// and ready to run.
+/// The simulated chat system of one trial: Redis, PostgreSQL and all actors. Once a plan is loaded,
+/// its faults are scheduled and the world is ready to run.
 class ChatWorld final : public Deployment {
 public:
-    /// The scenario and the plan must outlive it. Throws sim::PlanError.
+    /// The scenario and the plan must outlive this object. Throws sim::PlanError.
     ChatWorld(const Scenario& scenario, const Plan& plan, std::uint64_t seed,
               sim::StackPool& stacks, sim::World::Budget budget = {});
-    /// The same in two steps.
+    /// Builds the system without a plan. Call `load` before you run it.
     ChatWorld(const Scenario& scenario, sim::StackPool& stacks, sim::World::Budget budget = {});
     void load(const Plan& plan, std::uint64_t seed);
-    /// Actors go on for a little when the trial is over, and use what is here.
+    /// Stops the actors first, because they use members of this object while they shut down.
     ~ChatWorld() override { world_.stop(); }
     ChatWorld(const ChatWorld&) = delete;
     ChatWorld& operator=(const ChatWorld&) = delete;
@@ -40,11 +40,12 @@ public:
     void annotate(Recording& recording) override;
     model::RedisService& broker() { return broker_; }
     ChatDatabase& database() { return database_; }
-    /// The ids that users are told are appended there.
+    /// Makes the trial append to `told` each run id that is returned to a user.
     void note_told(std::vector<sim::Subject>& told) { stage_.told = &told; }
 
-    /// All that the servers are told of a plan: how far back a fault may make each of them lose
-    /// something, so that it must keep what that takes. Nothing where none does.
+    /// For each server, how far back in time a fault of the plan can make it lose data. The server
+    /// must keep enough history to undo that much, and needs nothing else from the plan. A field is
+    /// empty if no fault makes that server lose data.
     struct Losses {
         std::optional<Duration> broker;
         std::optional<Duration> database;

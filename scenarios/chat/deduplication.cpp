@@ -21,7 +21,7 @@ bool Deduplication::store_with_status(const DatabaseClient::Message& reply) {
         give_up(reply.run);
         return gate == Gate::passed_by_another;
     }
-    // Updating first locks the run, so that two workers store one after the other.
+    // The UPDATE comes first because it locks the run's row, so two workers cannot store at once.
     const auto updated = change_to_done(reply.run);
     if (!updated.arrived()) return false;
     if (!updated->ok()) return give_up(reply.run);
@@ -43,10 +43,11 @@ bool Deduplication::store_replies(std::span<const DatabaseClient::Message> repli
 bool Deduplication::store_next(const DatabaseClient::Message& reply) {
     const auto updated = change_to_done(reply.run);
     if (!succeeded(updated)) return false;
-    return updated->affected == 0 || insert(reply);  // Or somebody else has settled it.
+    // If no row matched, another worker has finished the run, so skip the reply.
+    return updated->affected == 0 || insert(reply);
 }
 
-/// The reply in a transaction without the status.
+/// Stores the reply in its own transaction, without changing the run's status.
 bool Deduplication::store_alone(const DatabaseClient::Message& reply) {
     if (!has_gate()) return insert(reply);
     if (!succeeded(database().begin(reply.run))) return false;

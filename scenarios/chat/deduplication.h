@@ -13,27 +13,27 @@
 
 namespace redeliver::scenarios {
 
-/// How an entry came to a worker: only what was delivered before can be poison, or be in the hands
-/// of somebody who died.
+/// Whether an entry is delivered for the first time. Only a redelivered entry can be treated as
+/// poison, or can have been left behind by a crashed worker.
 enum class Delivery : std::uint8_t { first, again };
 
-/// Whether a worker is to work on a run that it was given.
+/// The decision whether a worker should process a run that it has received.
 struct Turn {
     enum class Whose : std::uint8_t {
-        mine,     ///< work on it
-        nobodys,  ///< it is settled: acknowledge
-        unclear   ///< leave the entry pending: it comes back
+        mine,     ///< Process the run.
+        nobodys,  ///< The run counts as finished: only acknowledge the entry.
+        unclear   ///< Leave the entry pending, so that it is redelivered.
     };
     Whose whose = Whose::mine;
-    model::Status settled_as = model::Status::done;  ///< Of `nobodys`.
+    model::Status settled_as = model::Status::done;  ///< The run's status, if `whose` is `nobodys`.
 };
 
-/// How a worker sees to it that a run is answered once: what it asks for before the work, and what
-/// it has the storing of the reply depend on. By itself it asks for nothing and stores every reply;
-/// each way to do better is a class in deduplications.cpp.
+/// A worker's strategy for answering each run only once. A strategy can make a check before the
+/// work, and can make storing the reply conditional. This base class does neither, and stores every
+/// reply. The subclasses are in deduplications.cpp.
 class Deduplication {
 public:
-    /// What it works with; all of it must outlive it.
+    /// The dependencies of a strategy. All of them must outlive the strategy.
     struct Hands {
         sim::Process& self;
         const Worker& policy;
@@ -47,35 +47,40 @@ public:
     Deduplication(const Deduplication&) = delete;
     Deduplication& operator=(const Deduplication&) = delete;
 
-    /// Before the work.
+    /// Called before the work. Decides whether this worker should process the run.
     virtual Turn take_turn(sim::Subject, Delivery) { return {}; }
 
-    /// After the work: stores the reply and has the run become `done`. Whether the entry may be
-    /// acknowledged now, because the run is settled, by whomever.
+    /// Called after the work. Stores the reply and marks the run `done`. Returns true if the entry
+    /// may be acknowledged, because this worker or another has finished the run.
     virtual bool store_reply(const DatabaseClient::Message& reply) { return store(reply); }
 
-    /// The same for many, in one transaction and in this order: all or none.
+    /// Stores several replies in the given order and marks their runs `done`, all in one
+    /// transaction. Returns true if it was committed.
     bool store_replies(std::span<const DatabaseClient::Message> replies);
 
 protected:
     using Changed = sim::Outcome<DatabaseClient::Result>;
 
-    /// What a transaction has to get past before it may store a reply.
+    /// The result of the check that a transaction makes before it stores a reply. With `open`, it
+    /// stores the reply. With `passed_by_another`, the run was already processed, and the entry may
+    /// be acknowledged. With `shut`, the check failed, and the entry stays pending.
     enum class Gate : std::uint8_t { open, passed_by_another, shut };
     virtual bool has_gate() const { return false; }
     virtual Gate pass_gate(sim::Subject) { return Gate::open; }
 
     virtual Changed change_to_done(sim::Subject run);
-    /// Whether a change that matched no row keeps the reply from being stored.
+    /// Whether the reply is discarded when the status UPDATE matches no row.
     virtual bool heeds_matches() const { return true; }
-    /// Of a run whose change to `done` matched no row: whether it is settled.
+    /// Called when the UPDATE to `done` matched no row. Returns whether the run is already
+    /// finished.
     virtual bool is_settled(sim::Subject) { return true; }
 
     virtual bool insert(const DatabaseClient::Message& reply);
 
-    /// The reply and the status, in the order that `Worker::mark_done` says.
+    /// Writes the reply and the status `done`, in the order that `Worker::mark_done` sets.
     bool store(const DatabaseClient::Message& reply);
-    /// Reads the status, and says whose turn it is.
+    /// Reads the run's status. Returns `nobodys` if the run is done or failed, `unclear` if its row
+    /// could not be read, and `if_unsettled` in any other case.
     Turn look_again(sim::Subject run, Turn::Whose if_unsettled);
     void kept_out(sim::Subject run, model::KeptOut::By by);
 
@@ -89,13 +94,13 @@ private:
     bool store_next(const DatabaseClient::Message& reply);
     bool store_alone(const DatabaseClient::Message& reply);
     bool commit(sim::Subject run);
-    /// False, with the transaction rolled back if there still is one.
+    /// Rolls back the transaction if one is still open. Always returns false.
     bool give_up(sim::Subject run);
 
     Hands hands_;
 };
 
-/// As `Worker::deduplicate` says.
+/// Creates the strategy that the setting `Worker::deduplicate` selects.
 std::unique_ptr<Deduplication> make_deduplication(const Deduplication::Hands& hands);
 
 }  // namespace redeliver::scenarios

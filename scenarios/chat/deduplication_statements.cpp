@@ -1,4 +1,5 @@
-// The statements of DatabaseClient by which workers keep out second replies.
+// The DatabaseClient methods that the deduplication strategies use: status changes, the table of
+// processed messages, and leases.
 
 #include "model/database/rows/chat_schema.h"
 #include "scenarios/chat/database_client.h"

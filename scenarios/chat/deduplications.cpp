@@ -1,5 +1,5 @@
-// The ways in which workers see to it that a run is answered once, right ones and mistakes: each is
-// complete by itself, as it would stand in somebody's worker.
+// The deduplication strategies, both correct ones and common mistakes. Each is self-contained, as
+// you would write it in a real worker.
 
 #include <optional>
 
@@ -21,7 +21,8 @@ class UniqueReply final : public Deduplication {
     }
 };
 
-/// Looks whether there is a reply, which is true until somebody else stores one.
+/// Checks for an existing reply, and inserts one if there is none. This is a race: another worker
+/// can insert between the two statements.
 class CheckThenInsert final : public Deduplication {
     using Deduplication::Deduplication;
 
@@ -32,18 +33,20 @@ class CheckThenInsert final : public Deduplication {
     }
 };
 
-/// SET NX PX in the broker before the work: whoever dies after it has marked what it never did.
+/// Marks the run in Redis with SET NX PX before the work. This is a mistake: if the worker then
+/// crashes, the run is marked as done but was never processed.
 class SetnxBeforeWork final : public Deduplication {
     using Deduplication::Deduplication;
 
     Turn take_turn(sim::Subject run, Delivery) override {
         const auto is_first = broker().mark(run, policy().mark_expiry);
         if (!is_first.arrived()) return {Whose::unclear};
-        return {is_first.value() ? Whose::mine : Whose::nobodys};  // "Done already", or so it says.
+        // An existing key is taken to mean "done", even if the worker that set it has crashed.
+        return {is_first.value() ? Whose::mine : Whose::nobodys};
     }
 };
 
-/// A table of messages that were dealt with.
+/// Inserts a marker row into the table `processed_messages`, in the same transaction as the reply.
 class ProcessedMessages : public Deduplication {
     using Deduplication::Deduplication;
 
@@ -51,8 +54,8 @@ protected:
     bool has_gate() const override { return true; }
     Gate pass_gate(sim::Subject run) override { return insert_mark(run); }
 
-    // While another transaction has inserted the same mark and is not done, this waits for its end:
-    // the mark is there for good with the other's reply, or gone with it.
+    // If another open transaction has inserted the same marker, this INSERT waits for it to end.
+    // The other marker is then either committed with its reply, or rolled back with it.
     Gate insert_mark(sim::Subject run) {
         const auto marked = database().insert_mark(run);
         if (!succeeded(marked)) return Gate::shut;
@@ -62,8 +65,8 @@ protected:
     }
 };
 
-/// The same, but the mark is committed before the reply: to die between them is to have the message
-/// marked and never answered.
+/// Like ProcessedMessages, but commits the marker before the reply. A crash between the two leaves
+/// the message marked as processed and never answered.
 class ProcessedBefore final : public ProcessedMessages {
     using ProcessedMessages::ProcessedMessages;
 
@@ -75,8 +78,8 @@ class ProcessedBefore final : public ProcessedMessages {
     }
 };
 
-/// The same, but the mark is set after the reply: to die between them is to have the reply stored
-/// again.
+/// Like ProcessedMessages, but inserts the marker after the reply is committed. After a crash
+/// between the two, the next worker stores the reply again.
 class ProcessedAfter final : public Deduplication {
     using Deduplication::Deduplication;
 
@@ -91,11 +94,12 @@ class ProcessedAfter final : public Deduplication {
     }
 };
 
-/// The status goes from pending to running to done, and each change has to match a row.
+/// Moves the status from `pending` to `running` to `done`. Each UPDATE must match a row.
 ///
-/// Who dies leaves the run `running`, which nothing tells from one that is being worked on. The
-/// entry does: it comes again once whoever held it has done nothing for the idle threshold. If that
-/// was a live worker after all, both work, and the change to `done` lets the first one through.
+/// A worker that crashes leaves the run `running`, which looks the same as a run in progress. So a
+/// worker may take over a `running` run if its entry is redelivered, which happens after the idle
+/// threshold. If the first worker was only slow, both do the work, but only the first UPDATE to
+/// `done` matches.
 class StateMachine : public Deduplication {
     using Deduplication::Deduplication;
 
@@ -124,14 +128,15 @@ private:
     }
 };
 
-/// The same updates, and nobody looks whether they matched anything.
+/// Like StateMachine, but never checks whether an UPDATE matched a row. This is a mistake.
 class StateMachineUnchecked final : public StateMachine {
     using StateMachine::StateMachine;
 
     bool heeds_matches() const override { return false; }
 };
 
-/// Takes a running run for one that needs nobody any more, also when whoever ran it has died.
+/// Like StateMachine, but acknowledges a `running` run without processing it. If the run's worker
+/// has crashed, the run stays `running` forever.
 class StateMachineStuck final : public StateMachine {
     using StateMachine::StateMachine;
 
@@ -141,10 +146,10 @@ class StateMachineStuck final : public StateMachine {
     Turn refused(sim::Subject) override { return {Whose::nobodys}; }
 };
 
-/// Works under a lease, and trusts that it lasts as long as the work.
+/// Takes a lease before the work, and assumes that it does not expire during the work.
 ///
-/// A lease keeps others from working at the same time, and nobody from working again: whether the
-/// run is settled is asked under the lease, after whoever held it before.
+/// A lease prevents concurrent work, but not repeated work. So the worker reads the run's status
+/// after it has taken the lease, to see whether an earlier holder has finished the run.
 class LeaseWithoutFencing : public Deduplication {
     using Deduplication::Deduplication;
 
@@ -159,7 +164,8 @@ protected:
     std::int64_t token() const { return token_; }
 
 private:
-    /// The token of a lease that was free or had expired, by the server's clock.
+    /// Takes the lease if it is free, or has expired by the database's clock. Returns its fencing
+    /// token, or nothing if the lease could not be taken.
     std::optional<std::int64_t> obtain(sim::Subject run) {
         const auto inserted = database().insert_lease(run, consumer(), policy().lease_time);
         if (!succeeded(inserted)) return {};
@@ -174,11 +180,11 @@ private:
         return now.arrived() ? now.value() : std::nullopt;
     }
 
-    std::int64_t token_ = 0;  // Of the lease taken last.
+    std::int64_t token_ = 0;  // Fencing token of the most recently taken lease.
 };
 
-/// The reply's transaction checks the token: whoever has the lease now answers the run, and the
-/// entry is left to it.
+/// A lease with fencing: the transaction that stores the reply checks the token. If another worker
+/// has taken over the lease, this worker stores nothing and leaves the entry to the new holder.
 class Lease final : public LeaseWithoutFencing {
     using LeaseWithoutFencing::LeaseWithoutFencing;
 
@@ -192,8 +198,8 @@ class Lease final : public LeaseWithoutFencing {
     }
 };
 
-/// The reply's transaction renews the lease, whoever has it by now: who has taken it over meanwhile
-/// loses it again, and both store.
+/// A mistake: the transaction that stores the reply renews the lease without checking who holds it.
+/// It takes the lease back from a worker that has taken over, and both workers store a reply.
 class LeaseRenewedBlindly final : public LeaseWithoutFencing {
     using LeaseWithoutFencing::LeaseWithoutFencing;
 

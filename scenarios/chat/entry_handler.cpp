@@ -9,7 +9,8 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// Over a connection of its own, or over those that the worker's handlers share.
+/// Returns a client that uses the worker's connection pool, or its own connection if there is no
+/// pool.
 DatabaseClient database_for(sim::Process& self, Stage& stage, WorkerMemory& memory) {
     const Worker& policy = stage.system().worker;
     if (!memory.pool) return DatabaseClient(self, stage.database, policy.timeout);
@@ -36,7 +37,8 @@ void EntryHandler::take(const std::vector<Entry>& entries, Delivery delivery) {
     acknowledge_batch(entries);
 }
 
-/// What is acknowledged once all entries that were read at a time have had their turn.
+/// Sends the XACKs that are due at the end of a batch, under the policies `last_of_batch` and
+/// `each_then_batch`.
 void EntryHandler::acknowledge_batch(const std::vector<Entry>& entries) {
     if (const auto last = std::exchange(last_settled_, {})) acknowledge(*last->entry, last->run);
     if (policy_.acknowledge != AcknowledgePolicy::each_then_batch) return;
@@ -66,7 +68,8 @@ void EntryHandler::handle(const Entry& entry, Delivery delivery) {
                                                                     ? std::string_view{}
                                                                     : entry.body.value_of("runId"));
     if (!run) {
-        // Trimmed while it was pending: nothing is left to do but to clear the row.
+        // The entry was trimmed while it was pending, so its body is gone. Only remove it from the
+        // pending list.
         broker_.acknowledge(sim::Subject::none, entry.id);
         return;
     }
@@ -78,7 +81,7 @@ void EntryHandler::handle(const Entry& entry, Delivery delivery) {
 
 void EntryHandler::handle_unlocked(const Entry& entry, sim::Subject run, Delivery delivery) {
     const auto row = database_.find_run(run);
-    if (!row.arrived()) return;  // Still pending: it comes back.
+    if (!row.arrived()) return;  // The entry stays pending and can be redelivered.
     if (!row.value()) {
         self_.record(run, model::RunUnknown{});
         return after_failure(entry, run);
@@ -104,7 +107,8 @@ void EntryHandler::handle_unlocked(const Entry& entry, sim::Subject run, Deliver
         return;
     }
     if (!deduplication_->store_reply(reply)) return;
-    if (acknowledges_late()) settled(entry, run);  // To die just before this is to work twice.
+    // A crash just before this acknowledgement causes a redelivery of a run that is already done.
+    if (acknowledges_late()) settled(entry, run);
 }
 
 bool EntryHandler::acknowledges_late() const {
@@ -112,7 +116,8 @@ bool EntryHandler::acknowledges_late() const {
            policy_.acknowledge != AcknowledgePolicy::never;
 }
 
-/// Nobody needs to be given the entry again.
+/// Acknowledges an entry that needs no redelivery. Under `last_of_batch`, only remembers it for the
+/// end of the batch.
 void EntryHandler::settled(const Entry& entry, sim::Subject run) {
     if (policy_.acknowledge == AcknowledgePolicy::last_of_batch)
         last_settled_ = Settled{&entry, run};

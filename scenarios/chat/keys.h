@@ -1,7 +1,7 @@
 #pragma once
 
-/// What the chat back end calls its keys in the broker, which a deployment would prefix with its
-/// environment, and the table that these are about.
+/// The names of the chat system's Redis keys, its consumer group and its table of runs. A real
+/// deployment would prefix the keys with the name of its environment.
 namespace redeliver::scenarios::keys {
 
 inline constexpr const char* runs = "koda:runs";

@@ -64,7 +64,7 @@ std::vector<MessageLife> lives_of_runs(const Recording& recording) {
     properties::Ledger ledger;
     for (const sim::Step& step : recording.steps) ledger.observe(step);
     ledger.for_each([&](sim::Subject run, const properties::Biography& life) {
-        // Numbers that no run has are blank.
+        // The ledger also visits gaps in the run numbers. Skip these blank records.
         const properties::Intention* const intention = ledger.find_intention(run);
         const bool is_blank = !life.was_accepted && life.publications + life.deliveries == 0 &&
                               (intention == nullptr || intention->attempts == 0);

@@ -6,7 +6,8 @@
 
 namespace redeliver::scenarios {
 
-/// What became of each run of a trial of the chat system.
+/// Summarizes each run of a recorded chat trial: its final status, and counts such as deliveries
+/// and replies.
 std::vector<MessageLife> lives_of_runs(const Recording& recording);
 
 }  // namespace redeliver::scenarios

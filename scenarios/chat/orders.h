@@ -8,17 +8,17 @@
 
 #include "model/part.h"
 
-/// What the users and workers of the chat system can be told in a sim::Order, and the faults that
-/// tell them.
+/// The admin commands (sim::Order) that the chat system's users and workers accept, and the faults
+/// that send these commands.
 namespace redeliver::scenarios::orders {
 
-/// A worker is replaced by a process with another consumer name, which starts when the order is
-/// over.
+/// The command that replaces a worker with a process under a new consumer name. The new process
+/// starts when the command's duration has passed.
 inline constexpr std::string_view restart_renamed = "restart under a new name";
 
-/// A user submits all its earlier messages again, so many times at once.
+/// Returns the command that makes a user resubmit all its earlier messages, `times` times at once.
 std::string submit_again(std::uint32_t times);
-/// The number in such words; nothing if they are other words.
+/// Parses a command made by `submit_again` and returns its count, or nothing for any other text.
 std::optional<std::uint32_t> resubmissions_in(std::string_view words);
 
 extern const model::OrderInfo of_users;

@@ -14,7 +14,8 @@ std::uint16_t value_number(Enum value) {
     return static_cast<std::uint16_t>(value);
 }
 
-/// Nothing where a policy has no value that could depart, as with durations.
+/// Returns the policy's default value as a number. Returns nothing for a policy that is not a
+/// choice between named values, such as a duration.
 std::optional<std::uint16_t> default_of(Policy policy) {
     const scenarios::System system;
     switch (policy) {

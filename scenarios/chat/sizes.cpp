@@ -16,7 +16,8 @@ std::vector<WordSetting> words_of_chat() {
         std::ranges::replace(path, '/', '.');
         all.push_back({std::move(path), {words.begin(), words.end()}});
     };
-    // No step names the settings of the servers as a decision, so they are no policies.
+    // These server settings are not in the policy table, because no step records them as a
+    // decision.
     add("/system/broker/appendfsync", json::words_of(Appendfsync{}));
     add("/system/database/synchronous_commit", json::words_of(SynchronousCommit{}));
     add("/system/database/replication", json::words_of(Replication{}));
@@ -26,7 +27,7 @@ std::vector<WordSetting> words_of_chat() {
 }
 
 std::vector<std::string> small_chat(const Scenario& story) {
-    // So many messages and workers can get in each other's way.
+    // Three messages and three workers are enough for races between them.
     constexpr std::uint32_t few = 3;
     std::vector<std::string> settings;
     if (!story.faults.pinned.empty()) settings.emplace_back("faults.pinned=[]");

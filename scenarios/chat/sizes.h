@@ -2,7 +2,8 @@
 
 #include "scenarios/story/system_kind.h"
 
-/// What searches can vary about the chat system, and how it is made smaller.
+/// The settings of the chat system that a search can vary, and helpers that scale a chat story
+/// down.
 namespace redeliver::scenarios {
 
 std::vector<WordSetting> words_of_chat();

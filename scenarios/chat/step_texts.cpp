@@ -1,4 +1,5 @@
-// How the steps of the chat system read: what its actors do, and what is committed to its tables.
+// The text that timelines and explanations show for the chat system's steps: the actions of its
+// actors, and the changes committed to its tables.
 
 #include "scenarios/chat/step_texts.h"
 
@@ -60,7 +61,7 @@ void judged_line(const StepContext& context, Line& line) {
                     sim::counted(what.delivery_count, "delivery", "deliveries"), what.threshold);
 }
 
-/// `/system/worker/acknowledge` as `--set` takes it: `worker.acknowledge`.
+/// Converts a JSON pointer to a `--set` path: `/system/worker/acknowledge` to `worker.acknowledge`.
 std::string setting_path(std::string_view pointer) {
     constexpr std::string_view system = "/system/";
     pointer.remove_prefix(pointer.starts_with(system) ? system.size() : 1);
@@ -258,7 +259,7 @@ std::string leased_sentence(const StepContext& context) {
     return fmt::format("{} asks for the lease of {}: {}", line.who, context.subject(), line.detail);
 }
 
-/// Data that a server lost: `redis forgets run-2: the entry is gone`.
+/// Describes data that a server lost, as in `redis forgets run-2: the entry is gone`.
 std::string forgot_sentence(const StepContext& context) {
     const std::string run = context.subject();
     return fmt::format("{} forgets{}: {}", context.who(), run.empty() ? "" : " " + run,

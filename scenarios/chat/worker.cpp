@@ -12,8 +12,9 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// A restart under the same name finds what the old process held; under another it does not. A
-/// deployment gives another in any case.
+/// Returns the worker's consumer name. With a stable name, a restarted worker finds the pending
+/// entries of its previous process. With a random name, it does not. A deployment always changes
+/// the name.
 std::string consumer_name(const sim::Process& self, const Stage& stage) {
     const auto node = static_cast<std::size_t>(self.node());
     const std::uint32_t deployments = node < stage.deployments.size() ? stage.deployments[node] : 0;
@@ -26,7 +27,8 @@ std::string consumer_name(const sim::Process& self, const Stage& stage) {
     return fmt::format("{}-{:04x}", self.name(), bits >> 48);
 }
 
-/// What XAUTOCLAIM is told of the idle threshold.
+/// Returns the min-idle-time to send with XAUTOCLAIM. Two of the units simulate a mix-up of seconds
+/// and milliseconds.
 sim::Duration as_sent(sim::Duration threshold, ThresholdUnit unit) {
     switch (unit) {
     case ThresholdUnit::milliseconds: return threshold;
@@ -68,7 +70,7 @@ void WorkerLoop::run() {
     poll();
 }
 
-/// What there is to take up before the loop begins.
+/// Recovers pending entries at startup, as the policy `on_start` specifies.
 void WorkerLoop::take_up() {
     switch (policy_.on_start) {
     case OnStart::nothing: return;
@@ -116,9 +118,10 @@ inline BrokerClient::Outcome<BrokerClient::Claim> WorkerLoop::claim_from(
     return broker_.claim(consumer_, as_sent(policy_.idle_threshold, unit), cursor, count());
 }
 
-/// Whoever works on what it read looks once between two reads. A loop that only hands entries over
-/// comes by for each of them: it looks through all that is pending, and not again before it would
-/// have if nothing had come.
+/// Claims abandoned entries, and returns whether it got any. A worker that processes entries itself
+/// sends one XAUTOCLAIM per call. With concurrent handlers, the loop comes here after every entry,
+/// which would be too often. So it scans the whole pending list, and then does not scan again for
+/// the duration of one blocking read.
 inline bool WorkerLoop::look_for_abandoned() {
     return policy_.concurrency == 1 ? claim_and_handle() : look_through_pending();
 }
@@ -133,14 +136,15 @@ bool WorkerLoop::look_through_pending() {
             next_look_ = self_.now() + policy_.block;
             break;
         }
-        if (claim_cursor_ == from) break;  // No answer came.
+        if (claim_cursor_ == from) break;  // The cursor did not move, so XAUTOCLAIM got no reply.
     }
     return has_claimed;
 }
 
 bool WorkerLoop::claim_and_handle() {
     const auto claim = claim_from(claim_cursor_);
-    if (!claim.arrived()) return false;  // If only the answer was lost, the entries are ours.
+    // If only the reply was lost, the claim has still made this worker the owner of the entries.
+    if (!claim.arrived()) return false;
     claim_cursor_ = claim->cursor;
     create_group_again(claim->refusal);
     if (claim->entries.empty()) return false;
@@ -161,7 +165,8 @@ bool WorkerLoop::read_and_handle(std::optional<sim::Duration> block) {
     return true;
 }
 
-/// COUNT of reads and claims: nothing is asked for that nobody could take.
+/// The COUNT of XREADGROUP and XAUTOCLAIM. With concurrent handlers, it is capped at the number of
+/// free handlers.
 std::uint32_t WorkerLoop::count() const {
     return policy_.concurrency == 1 ? policy_.batch : std::min(policy_.batch, taker_.room());
 }
@@ -175,7 +180,7 @@ void WorkerLoop::create_group_again(std::optional<model::redis::Refusal> refusal
 
 namespace {
 
-/// One of several handlers, with a connection to the broker of its own.
+/// The loop of one concurrent handler. Each handler has its own connection to the broker.
 void run_handler(sim::Process& self, Stage& stage, WorkerMemory& memory, Handlers& handlers) {
     BrokerClient broker(self, stage.broker, stage.system().worker.timeout);
     EntryHandler handler(self, stage, broker, memory);
@@ -191,10 +196,10 @@ void remember_who_it_is(WorkerMemory& memory, const sim::Process& self, const St
     if (pool > 0) memory.pool.emplace(self.world(), self.node(), stage.database.node(), pool);
 }
 
-// Apart, for a crash looks through whatever the functions on the stack might have to clean up.
+// Not inlined: a simulated crash unwinds the stack, and frames with less to clean up unwind faster.
 [[gnu::noinline]] void run_with_handlers(sim::Process& self, Stage& stage) {
     const Worker& policy = stage.system().worker;
-    // Its handlers may end later than this process.
+    // Shared ownership, because the handlers can outlive this process.
     const auto memory = std::make_shared<WorkerMemory>();
     remember_who_it_is(*memory, self, stage);
     const auto handlers = std::make_shared<Handlers>(self.world(), policy.concurrency);

@@ -10,11 +10,11 @@
 
 namespace redeliver::scenarios {
 
-/// The loop in which a worker of the chat back end asks for entries, with the policies in which
-/// designs differ.
+/// The main loop of a chat worker. It reads new entries and claims abandoned ones, as the worker's
+/// policies specify, and passes them to an EntryTaker.
 class WorkerLoop {
 public:
-    /// All of these must outlive it.
+    /// All arguments must outlive the loop.
     WorkerLoop(sim::Process& self, Stage& stage, const std::string& consumer, BrokerClient& broker,
                EntryTaker& taker);
 
@@ -40,7 +40,8 @@ private:
     BrokerClient& broker_;
     EntryTaker& taker_;
     BrokerClient::EntryId claim_cursor_;
-    sim::Instant next_look_{};  // For abandoned entries, where others handle them.
+    // Earliest time of the next scan for abandoned entries. Only used if concurrency is above 1.
+    sim::Instant next_look_{};
 };
 
 }  // namespace redeliver::scenarios
