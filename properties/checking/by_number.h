@@ -5,11 +5,13 @@
 
 namespace redeliver::properties {
 
-/// Something for each node, name or session, which are numbered from 0 without gaps.
+/// A growing array with one value per node, name or session. These are numbered from 0 without
+/// gaps.
 template <class T>
 class ByNumber {
 public:
-    /// A fresh one at first use. It stays there until another is asked for.
+    /// Returns the value, which is default-constructed on first use. The reference is valid until
+    /// the next call with a different number.
     template <class Number>
     T& operator[](Number number) {
         const auto index = static_cast<std::size_t>(number);
@@ -35,7 +37,7 @@ private:
     }
 
     std::vector<T> values_;
-    std::size_t size_ = 0;  // A vector has to divide for it.
+    std::size_t size_ = 0;  // Caches `values_.size()`, which would cost a division on every access.
 };
 
 }  // namespace redeliver::properties

@@ -33,7 +33,7 @@ Verdict verdict_of(Property& property, const sim::Recorder& recorder, sim::Endin
     if (verdict.holds != Holds::violated || verdict.breach != Breach::owed) return verdict;
     sim::LastStep last;
     if (model::is_run(verdict.subject)) last = recorder.last_about(verdict.subject);
-    // Else the step that ended the trial, which is about nobody.
+    // Fall back to the trial's final step, which has no subject.
     if (last.number == sim::no_step) last = recorder.last_about(sim::Subject::none);
     verdict.step = last.number;
     verdict.at = last.at;

@@ -8,10 +8,10 @@
 
 namespace redeliver::properties {
 
-/// All the promises of a scenario, judged together over one stream of steps.
+/// Checks all the promises of a scenario against one stream of steps.
 ///
-/// Built once and kept from trial to trial: a step costs one call for each promise that wants its
-/// kind.
+/// A jury is built once and reused from trial to trial. A step costs one call for each promise that
+/// observes its kind.
 class Jury {
 public:
     void add(std::unique_ptr<Property> property);
@@ -19,8 +19,8 @@ public:
     std::size_t size() const { return properties_.size(); }
     const Property& operator[](std::size_t index) const { return *properties_[index]; }
 
-    /// Forgets every step, and from now on is shown those of this recorder, which has to be there
-    /// until `conclude`.
+    /// Resets all promises and subscribes them to `recorder`. The recorder must stay alive until
+    /// `conclude` has been called.
     void watch(sim::Recorder& recorder);
 
     /// One verdict per promise, in the order in which they were added; valid until the next call.
@@ -32,8 +32,9 @@ private:
     std::vector<Verdict> verdicts_;
 };
 
-/// Concludes a property that was shown the steps of this recorder. What is owed is dated by the
-/// last step about it.
+/// Returns the verdict of a property that has observed this recorder. A violation in which
+/// something is missing at the end, such as a reply, has no step of its own. It gets the number and
+/// time of the last step about its message.
 Verdict verdict_of(Property& property, const sim::Recorder& recorder, sim::Ending ending);
 
 }  // namespace redeliver::properties

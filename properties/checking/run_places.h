@@ -11,8 +11,9 @@
 
 namespace redeliver::properties {
 
-/// A row for each run of a trial, of which every RunTable has a part. Everybody asks about the same
-/// run in turn, so its row is found once for all of them.
+/// Storage that several RunTables share. It has one row of bytes per run, and each table owns a
+/// part of every row. A "place" is the index of a row. The observers of a step all access the same
+/// run, so the last row found is cached. Old rows are packed (compressed) to save memory.
 class RunPlaces {
 public:
     using Part = sim::PackedPage::Part;
@@ -21,23 +22,24 @@ public:
     RunPlaces(const RunPlaces&) = delete;
     RunPlaces& operator=(const RunPlaces&) = delete;
 
-    /// Before there is any row: each will have these bytes at first, at the offset that is
-    /// returned.
+    /// Adds a part to the row layout and returns its offset. `fresh` is the part's initial value.
+    /// Call this before the first row is created.
     std::size_t add_part(std::span<const std::byte> fresh, std::size_t alignment);
 
-    /// The run's row, a fresh one at first use. It stays there until `pack_old`.
+    /// Returns the run's row, and creates it on first use. The pointer is valid until `pack_old`.
     std::byte* operator[](sim::Subject run) {
         if (!is_last(run)) [[unlikely]]
             return look_up(run);
         return last_row_;
     }
-    /// Nullptr when it has none.
+    /// Returns the run's row, or nullptr if it has none.
     const std::byte* find(sim::Subject run) const {
         if (!is_last(run)) [[unlikely]]
             return search(run);
         return last_row_;
     }
-    /// This part of its row, or of a fresh one, until the next call. It opens nothing.
+    /// Reads one part of the run's row, or its initial value if the run has no row. A packed row
+    /// stays packed. The pointer is valid until the next call.
     const std::byte* peek(sim::Subject run, Part part) const {
         return is_last(run) ? last_row_ + part.offset : peek_at(all_.find(run), part);
     }
@@ -49,14 +51,15 @@ public:
 
     const sim::SubjectPlaces& all() const { return all_; }
     const sim::PackedRows& rows() const { return rows_; }
-    /// In time proportional to the number of runs.
+    /// Returns the run whose row has this index. Takes time proportional to the number of runs.
     sim::Subject run_at(std::uint32_t place) const;
 
-    /// What is packed together with these rows; nowhere for null.
+    /// Returns the list in which containers register when they have rows to pack, so that
+    /// `pack_old` packs them too. Returns nullptr if `places` is null.
     static sim::PackedRows::Aged* aged_of(RunPlaces* places) {
         return places == nullptr ? nullptr : &places->aged_;
     }
-    /// Between two steps, when nobody holds a reference into any of them.
+    /// Packs old rows. Call it only between steps, when nothing holds a reference into a row.
     void pack_old() {
         if (!aged_.empty()) [[unlikely]]
             pack_aged();
@@ -80,7 +83,7 @@ private:
     sim::PackedRows rows_{0};
     std::size_t bytes_taken_ = 0;
     std::vector<std::byte> fresh_;
-    mutable std::vector<std::byte> room_;  // For a row that is read and not opened.
+    mutable std::vector<std::byte> room_;  // Buffer into which `peek` decodes a packed row.
     sim::SubjectPlaces all_;
 };
 

@@ -14,45 +14,46 @@
 
 namespace redeliver::properties {
 
-/// Something per run: an access costs no search, and going through all of them is in an order that
-/// depends on no hash.
+/// A table with one value per run. Access takes constant time, and the order of iteration is
+/// deterministic, because it depends on no hash.
 template <class T>
 class RunTable {
     static_assert(std::is_trivially_copyable_v<T> && alignof(T) <= alignof(std::uint64_t));
 
 public:
-    /// Tables of one trial that share their places are packed. All are made before the first run,
-    /// and are cleared when the owner of the places clears those.
+    /// Tables of one trial can share a RunPlaces, which packs their old rows to save memory. Create
+    /// all such tables before the first run is added. Clearing the RunPlaces clears all of them.
     explicit RunTable(RunPlaces* shared = nullptr)
         : own_(shared == nullptr ? std::make_unique<RunPlaces>() : nullptr),
           places_(shared == nullptr ? own_.get() : shared) {
-        // Padding is packed like all else, and that of a static is zero.
+        // Padding bytes are packed too, so take them from a static object, where they are zero.
         static constexpr T fresh{};
         offset_ = places_->add_part(std::as_bytes(std::span(&fresh, 1)), alignof(T));
     }
 
-    /// The run's own value, a fresh one at first use.
+    /// Returns the run's value, which is `T{}` on first use.
     T& operator[](sim::Subject run) { return *reinterpret_cast<T*>((*places_)[run] + offset_); }
 
-    /// The run's value; nullptr or a fresh one when it has not been used.
+    /// Returns the run's value. For a run that this table has not used, returns nullptr or `T{}`.
     const T* find(sim::Subject run) const {
         const std::byte* const row = places_->find(run);
         return row == nullptr ? nullptr : &value_at(row + offset_);
     }
-    /// False where its value is sure to be a fresh one.
+    /// Returns false only if the run has no row, so that its value is certainly `T{}`.
     bool may_have(sim::Subject run) const {
         return places_->all().find(run) != sim::SubjectPlaces::nowhere;
     }
-    /// For whoever asks about every run once: it leaves packed what is packed.
+    /// Returns a copy of the run's value, and leaves its row packed. Use it to scan all runs.
     T copy_of(sim::Subject run) const { return value_at(places_->peek(run, part())); }
 
-    /// No message has more ids with a value than this.
+    /// An upper bound on the number of run ids that one message has here, such as `run-6`,
+    /// `run-6b`.
     std::uint32_t handlings() const {
         return std::max(places_->all().end_of_series(), sim::first_free_series) -
                sim::first_free_series;
     }
 
-    /// The largest number that a run with a value has in any series, and maybe a larger one.
+    /// An upper bound on the message numbers of the runs that have a value.
     std::uint32_t last_number() const {
         std::size_t most = 0;
         for (std::uint32_t series = 0; series < places_->all().end_of_series(); ++series)
@@ -65,12 +66,14 @@ public:
     void for_each_run(Visit visit) const {
         for_each_place([&](sim::Subject run, std::uint32_t) { visit(run); });
     }
-    /// Visits (run, a copy of its value) for them, a fresh one where it was only skipped over.
+    /// Calls `visit(run, copy of its value)` for every run. Gaps in the numbers are visited as
+    /// `T{}`.
     template <class Visit>
     void for_each(Visit visit) const {
         for_each_place([&](sim::Subject run, std::uint32_t place) { visit(run, copy_at(place)); });
     }
-    /// The same for the few values that are wanted, as a fresh one is not.
+    /// Like `for_each`, but only for values that satisfy `is_wanted`, which must be false for
+    /// `T{}`. Fast when few values match.
     template <class Wanted, class Visit>
     void for_each_if(Wanted is_wanted, Visit visit) const {
         std::vector<std::uint32_t> wanted;
@@ -82,17 +85,18 @@ public:
             if (std::ranges::binary_search(wanted, place)) visit(run, copy_at(place));
         });
     }
-    /// Visits (place, value) in the order of first use, which is the quickest.
+    /// Calls `visit(row index, value)` in the order of first use. This is the fastest way to
+    /// iterate.
     template <class Visit>
     void for_each_value(Visit visit) const {
         places_->rows().peek_all(part(), [&](std::size_t place, const std::byte* row) {
             visit(static_cast<std::uint32_t>(place), value_at(row + offset_));
         });
     }
-    /// In time proportional to the number of runs.
+    /// Returns the run whose row has this index. Takes time proportional to the number of runs.
     sim::Subject run_at(std::uint32_t place) const { return places_->run_at(place); }
 
-    /// Nothing where the places are shared.
+    /// Removes all values. Does nothing if the RunPlaces is shared, because its owner clears it.
     void clear() {
         if (own_) own_->clear();
     }

@@ -18,7 +18,7 @@ struct Occurrence {
     sim::Subject message = sim::Subject::none;
 };
 
-/// The messages that a trial is given.
+/// The input messages of a trial.
 struct Inputs {
     struct Message {
         bool is_known =
@@ -32,36 +32,37 @@ struct Inputs {
     MessageTable<Message> messages;
 };
 
-/// A promise that fits any broker: a fold over what brokers do to messages, and over the events
-/// that are their effects.
+/// Base class of the promises that work with any broker. A promise observes what brokers do with
+/// each message, and the message's effects, such as a stored row.
 class DeliveryPromise {
 public:
     virtual ~DeliveryPromise() = default;
 
-    /// The sender has been handed the message. It may be handed it again.
+    /// Called when the workload hands a message to the sender, which can happen more than once.
     virtual void on_sent(sim::Subject /*message*/) {}
     virtual void on_broker(model::Meaning /*meaning*/, const Occurrence& /*when*/) {}
-    /// The user has been told that the message is accepted. A broker's confirmation only tells the
-    /// sender.
+    /// Called when the user learns that the message is accepted. A broker's confirmation to the
+    /// sender goes to `on_broker` instead.
     virtual void on_accepted(const Occurrence& when) { on_broker(model::Meaning::accepted, when); }
     /// `change` is negative when an effect is undone, as when a row is deleted.
     virtual void on_effect(const Occurrence& /*when*/, int /*change*/) {}
 
-    /// A step has violated the promise. Only the first violation is kept.
+    /// Records that a step has violated the promise. Only the first violation is kept.
     void violate(const Occurrence& when, std::string evidence);
-    /// The promise has been put to the test, so its verdict is not vacuous.
+    /// Records that the trial has exercised the promise, so that its verdict is not vacuous.
     void matters() { matters_ = true; }
-    /// Call it once. `end` is the last step; a trial that `was_cut_off` owes nothing.
+    /// Returns the verdict. Call it once, with the last step as `end`. If the trial `was_cut_off`,
+    /// effects that are still missing are not violations.
     Verdict conclude(const Occurrence& end, bool was_cut_off);
 
 protected:
-    /// Something that had to happen to this message has not.
+    /// Records a violation at the end of the trial: something that this message needed is missing.
     void owe(sim::Subject message, std::string evidence);
 
 private:
-    /// Calls `owe` for all that is missing.
+    /// The final check. An override calls `owe` for each message that lacks something.
     virtual void at_end(sim::Instant /*now*/) {}
-    /// Whether a trial that was cut off leaves the promise open.
+    /// Whether the verdict is inconclusive if the trial was cut off without a violation.
     virtual bool needs_the_end() const { return true; }
 
     std::optional<Verdict> violation_;

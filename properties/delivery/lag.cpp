@@ -47,7 +47,8 @@ void LagMeter::set(sim::Instant now, std::uint64_t lag) {
 
 std::optional<sim::Duration> LagMeter::drain_time() const {
     if (!last_new_ || lag() > 0) return {};
-    // A stream that trims the last message at once leaves the lag as it was.
+    // The difference can be negative: if a stream trims the last message at once, the lag does not
+    // change at that time.
     return std::max(last_change_ - *last_new_, sim::Duration{0});
 }
 

@@ -8,8 +8,9 @@
 
 namespace redeliver::properties {
 
-/// How long messages waited for their answers, to two digits and rounded up, so that as many as
-/// there are take little room and sums are the same in any order.
+/// A histogram of how long messages waited for their answers. Times are rounded up to two
+/// significant digits. This keeps the histogram small, and merging gives the same result in any
+/// order.
 class Waits {
 public:
     struct Answered {
@@ -21,13 +22,13 @@ public:
     void add_unanswered(std::uint64_t messages = 1) { unanswered_ += messages; }
     void count(sim::Duration rounded, std::uint64_t messages);
     void add(const Waits& others);
-    /// Answered or not.
+    /// The number of messages, including unanswered ones.
     std::uint64_t messages() const;
     std::uint64_t unanswered() const { return unanswered_; }
     const std::vector<Answered>& answered() const { return answered_; }
 
-    /// What so many percent of the messages waited at most. Nothing when that includes one that was
-    /// never answered, or when there were no messages.
+    /// Returns a percentile of the waiting times. Returns nothing if it falls on a message that was
+    /// never answered, or if there are no messages.
     std::optional<sim::Duration> percentile(std::uint32_t percent) const;
 
 private:
@@ -35,15 +36,16 @@ private:
     std::uint64_t unanswered_ = 0;
 };
 
-/// What became of the messages of a trial, or of many, under whichever run ids.
+/// Counts of message outcomes, for one trial or summed over many. A message counts once, even if
+/// retries gave it several run ids.
 struct Outcomes {
     std::uint64_t messages = 0;
     std::uint64_t lost = 0;  ///< Accepted, and neither answered nor failed.
     std::uint64_t answered_twice = 0;
     std::uint64_t worked_twice = 0;  ///< Started again though the work had not failed.
     std::uint64_t redelivered = 0;
-    std::uint64_t unawaited = 0;  ///< Nobody has said what must come of them.
-    Waits waits;                  ///< Of all that can be answered.
+    std::uint64_t unawaited = 0;  ///< Messages of a system that declares no effect to wait for.
+    Waits waits;  ///< Waiting times of all messages, except those that can never succeed.
     /// The most executions of any one poison message. Only the chat back end counts them.
     std::uint64_t poison_executions = 0;
 

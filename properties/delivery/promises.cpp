@@ -19,7 +19,7 @@ void DeliveryPromise::violate(const Occurrence& when, std::string evidence) {
 }
 
 void DeliveryPromise::owe(sim::Subject message, std::string evidence) {
-    // A violation at a step says more than what is missing in the end.
+    // Keep a violation found at a step: it is more informative than one found at the end.
     if (violation_ && owed_ == 0) return;
     if (++owed_ > 1) return;
     violation_ = Verdict{.holds = Holds::violated,
@@ -169,7 +169,7 @@ void InOrder::on_effect(const Occurrence& when, int change) {
     const std::size_t key = inputs_.messages.get(when.message).key;
     if (key >= latest_.size()) latest_.resize(key + 1, sim::Subject::none);
     sim::Subject& latest = latest_[key];
-    // A failover takes back the newest rows, which may then be written again in their order.
+    // A failover can undo the newest effects. Writing them again in order is not a violation.
     if (change <= 0 && latest == when.message) latest = sim::Subject::none;
     if (change <= 0 || latest == when.message) return;
     if (latest != sim::Subject::none) matters();

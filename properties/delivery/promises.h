@@ -8,11 +8,11 @@
 
 #include "properties/delivery/fold.h"
 
-/// The promises that fit any broker. `event` is what their evidence calls the effect. The inputs
-/// must outlive them.
+/// The promises that work with any broker. In the constructors, `event` is the name of the effect
+/// in violation messages, and `inputs` must outlive the promise.
 namespace redeliver::properties {
 
-/// How many effects each message has.
+/// Checks that each message has at most one, at least one or exactly one effect.
 class EffectCount final : public DeliveryPromise {
 public:
     enum class Wants : std::uint8_t { at_most_one, at_least_one, exactly_one };
@@ -39,7 +39,8 @@ private:
     MessageTable<Effects> effects_;
 };
 
-/// The common part of the promises for which a dead letter is as good as an effect.
+/// Base class of the promises for which a message is done once it has an effect or is
+/// dead-lettered.
 class Completion : public DeliveryPromise {
 public:
     explicit Completion(std::string event) : event_(std::move(event)) {}
@@ -49,17 +50,17 @@ public:
     void on_effect(const Occurrence& when, int change) override;
 
     struct State {
-        sim::Instant effect_at{};  ///< Of the first effect that was not undone.
+        sim::Instant effect_at{};  ///< Time of the first effect that was not undone.
         bool is_published = false;
-        /// To its sender or its user.
+        /// The sender or the user has received a confirmation.
         bool is_acknowledged = false;
-        bool is_accepted = false;  ///< The user was told so.
+        bool is_accepted = false;  ///< The user has received a confirmation.
         bool is_dead = false;
         std::int32_t effects = 0;
 
         bool is_owed() const { return is_published || is_acknowledged; }
         bool is_done() const { return is_dead || effects > 0; }
-        /// Why the message is owed its effect: `was accepted`.
+        /// Says why the message must have an effect, for violation messages: `was accepted`.
         std::string_view reason_to_owe() const;
     };
     const MessageTable<State>& states() const { return states_; }
@@ -84,7 +85,7 @@ public:
         : Completion(std::move(event)), allowed_(allowed) {}
     void on_effect(const Occurrence& when, int change) override;
     Effects allowed() const { return allowed_; }
-    /// From now on these messages need their effect even if nobody has published them.
+    /// Also requires an effect for each planned message of `inputs` that was never published.
     void cover(const Inputs& inputs) { covered_ = &inputs; }
 
 private:
@@ -94,8 +95,8 @@ private:
     const Inputs* covered_ = nullptr;
 };
 
-/// Every message that was accepted has its first effect between two times after it was sent, or is
-/// dead-lettered.
+/// Every accepted message has its first effect between `earliest` and `latest` after it was sent,
+/// or is dead-lettered.
 class DoneBetween final : public Completion {
 public:
     DoneBetween(const Inputs& inputs, sim::Duration earliest, sim::Duration latest,
@@ -120,7 +121,8 @@ public:
 private:
     bool needs_the_end() const override { return false; }
 
-    MessageTable<std::uint32_t> copies_;  // Published, and neither settled nor dropped.
+    // Per message, the published copies that are neither settled nor dropped.
+    MessageTable<std::uint32_t> copies_;
 };
 
 /// Every message has its effect or is dead-lettered within a time after it was sent.
@@ -160,7 +162,7 @@ public:
 
 private:
     struct State {
-        std::uint32_t rank = 0;  ///< Its place in the order, from 1.
+        std::uint32_t rank = 0;  ///< The message's position in the required order, from 1.
         bool has_effect = false;
     };
     bool needs_the_end() const override { return false; }
@@ -174,7 +176,7 @@ private:
     Effects effects_;
     std::uint32_t ranked_ = 0;
     MessageTable<State> states_;
-    /// For each key, the last in that order of the messages that have an effect.
+    /// For each key, the message with the highest rank among those that have had an effect.
     std::vector<sim::Subject> latest_;
 };
 

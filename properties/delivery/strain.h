@@ -12,24 +12,26 @@
 
 namespace redeliver::properties {
 
-/// What piles up in front of workers, and what becomes of messages whose worker crashes.
+/// Load statistics: the backlog in front of the workers, and how messages recover when their worker
+/// crashes.
 struct Strain {
     /// Messages that a worker had been given, and had not finished, when it crashed.
     std::uint64_t interrupted = 0;
-    /// How long each of these waited until somebody worked on it again.
+    /// How long each interrupted message waited until a worker resumed it.
     Waits recoveries;
-    /// Messages that were delivered again, in a system whose steps do not show its work.
+    /// The number of redelivered messages. Only set for a system that records no steps for its
+    /// work.
     std::uint64_t given_again = 0;
-    /// Deliveries of a published copy after its first.
+    /// Redeliveries: every delivery of a published copy except its first.
     std::uint64_t repeated_deliveries = 0;
     std::uint64_t dead_letters = 0;
-    /// The most messages at a time that were published and not settled.
+    /// The peak number of messages that were published and not yet settled.
     std::uint64_t backlog = 0;
-    /// The longest that a stream became, including what was settled long ago.
+    /// The peak length of any stream, including entries that are already settled.
     std::uint64_t stream_length = 0;
     /// The backlog over time. For several trials, the highest at each time.
     LagCurve lag;
-    /// The same for each Kafka partition, by its name.
+    /// The backlog over time of each Kafka partition, by partition name.
     std::map<std::string, LagCurve> partition_lags;
     /// The drain time of each trial that published a message.
     Waits drains;
@@ -39,18 +41,20 @@ struct Strain {
     void add(const LagMeter& meter);
 };
 
-/// Measures the strain of one trial.
+/// Observes one trial and collects its load statistics (`Strain`).
 class StrainMeter : public sim::StepSink {
 public:
     virtual ~StrainMeter() = default;
-    /// Called before the trial. The names last until it is over.
+    /// Called before the trial starts. `names` stays valid until the trial is over.
     virtual void use_names(const sim::Names& /*names*/) {}
     virtual sim::KindMask observes() const = 0;
-    /// Call it once the trial is over: what nobody has taken up again by then waits for ever.
+    /// Returns the statistics. Call it after the trial. An interrupted message that no worker has
+    /// resumed by then counts as never recovered.
     virtual Strain conclude() = 0;
 };
 
-/// The meter for any broker. It goes by the meanings of the steps alone.
+/// A StrainMeter that works with any broker. It uses only the `model::Meaning` of each step, such
+/// as published, delivered or settled.
 class DeliveryMeter final : public StrainMeter {
 public:
     explicit DeliveryMeter(const model::StepTable& kinds) : kinds_(kinds) {}
@@ -60,14 +64,15 @@ public:
     Strain conclude() override;
 
 private:
-    /// A trial can have millions of these.
+    /// The state of one message. It is kept small, because a trial can have millions of messages.
     struct Message {
-        std::uint16_t copies = 0;       ///< That are published and not settled.
-        std::uint16_t undelivered = 0;  ///< Copies that nobody has got yet.
+        std::uint16_t copies = 0;       ///< Copies that are published and not yet settled.
+        std::uint16_t undelivered = 0;  ///< Copies that have not been delivered yet.
         sim::NodeId holder = sim::NodeId::none;
         std::uint8_t deliveries = 0;  ///< Counted up to 2.
         bool was_published : 1 = false;
-        bool was_dropped : 1 = false;  ///< The last copy to leave the lag was not settled.
+        /// The last copy to leave the backlog was dropped, not settled.
+        bool was_dropped : 1 = false;
     };
     static_assert(sizeof(Message) == 8);
 
