@@ -6,8 +6,9 @@
 
 namespace redeliver::scenarios {
 
-/// What a crash at every step does to an included story that is offered as a repair: `survives a
-/// crash at every step`, or a clause that names a crash which breaks it. Nothing for other stories.
+/// For a built-in story that is suggested as a fix, returns the result of injecting a crash at
+/// every step. The text is `survives a crash at every step`, or describes a crash that breaks the
+/// story. Returns nothing for other stories.
 ///
 /// Some of these searches take minutes, so repair_crashes.json stores their results.
 /// tests/advice/repair_crashes.py writes and checks that file.

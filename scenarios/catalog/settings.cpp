@@ -31,7 +31,7 @@ std::vector<std::string> words_at(const Value& schema, std::string_view key) {
     return words;
 }
 
-/// Reads what can be set out of the schema of a story.
+/// Builds the list of settings from the JSON schema of a story.
 class SchemaReader {
 public:
     SchemaReader() : schema_(schema()), usual_(usual()) {}
@@ -56,7 +56,8 @@ private:
         return writer.take();
     }
 
-    /// What a schema refers to, directly or as the one part that it has to keep to.
+    /// Follows the schema's `$ref`, which may be wrapped in an `allOf`. Returns the schema itself
+    /// if it has no reference.
     const Value* referred(const Value* schema) const {
         const Value* reference = schema->find("$ref");
         if (const Value* const parts = schema->find("allOf"))
@@ -78,7 +79,7 @@ private:
             if (whole.find("properties") == nullptr) {
                 settings_.push_back(setting(member, name, inner));
             } else {
-                // Paths leave the system out, as `--set` does.
+                // Paths omit the prefix `system.`, as `--set` does.
                 read_members(whole, name == "system" ? "" : name + ".", inner);
             }
         }

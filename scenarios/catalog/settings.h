@@ -8,13 +8,13 @@
 
 namespace redeliver::scenarios {
 
-/// All of the chat back end and of a story, in the order of the schema.
+/// All settings of the chat system and the general settings of a story, in schema order.
 const std::vector<Setting>& settings();
 
-/// Nullptr when its system has none of this path.
+/// Returns the setting with this path, or nullptr if the scenario's system has none.
 const Setting* find_setting(const Scenario& scenario, std::string_view path);
 
-/// Its meaning with a full stop at the end, or nothing if it has none.
+/// Returns the setting's description, ending in a full stop. Empty if there is no description.
 std::string meaning_of(const Setting& setting);
 
 }  // namespace redeliver::scenarios

@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::size_t line_width = 100;
 
-/// What a setting is called where somebody has such a system already.
+/// A setting's path, and a description of what it corresponds to in the user's own code.
 struct InCode {
     std::string_view path;
     std::string_view stands_for;
@@ -76,7 +76,7 @@ constexpr std::array in_code = {
            "none lost, no message taken twice."},
     InCode{"seeds", "Trials of one `redeliver run`."}};
 
-/// Lines of a comment.
+/// Formats `text` as indented `//` comment lines, wrapped at `line_width`.
 std::string comment(std::string_view text, std::size_t indent) {
     std::string lines;
     std::string line;
@@ -93,7 +93,7 @@ std::string comment(std::string_view text, std::size_t indent) {
     return lines + margin + line + "\n";
 }
 
-/// On one line, however long.
+/// Prints a JSON value on a single line, however long.
 std::string in_a_line(const json::Value& value) {
     const std::string text = json::print(value);
     std::string line;
@@ -104,7 +104,7 @@ std::string in_a_line(const json::Value& value) {
     return line;
 }
 
-/// Writes settings in the objects that they belong to.
+/// Writes settings as commented JSON, each nested in the object that its path names.
 class StarterWriter {
 public:
     explicit StarterWriter(const Scenario& usual) {
@@ -114,7 +114,8 @@ public:
         usual_ = writer.take();
     }
 
-    /// `allowed` is empty where what it stands for says it.
+    /// Writes one setting. Pass an empty `allowed` if `stands_for` already gives the allowed
+    /// values.
     void add(const std::string& path, std::string_view stands_for, std::string_view allowed) {
         const json::Value* found = find("/" + replaced(path));
         std::vector<std::string> keys = keys_of(path);
@@ -158,7 +159,8 @@ private:
         return json::resolve(usual_, pointer);
     }
 
-    /// Ends the objects that this value is not in, and begins those that it is in.
+    /// Closes the open JSON objects that do not contain the value at `keys`, and opens those that
+    /// do.
     void open(const std::vector<std::string>& keys) {
         std::size_t common = 0;
         while (common < open_.size() && common + 1 < keys.size() && open_[common] == keys[common])
@@ -179,7 +181,7 @@ private:
     std::vector<std::string> open_;
 };
 
-/// The workload of a redeliver::System that takes its messages from the story.
+/// The workload settings of a redeliver::System that takes its messages from the story.
 constexpr std::array workload_in_code = {
     InCode{"workload.runs", "Messages in one trial."},
     InCode{"workload.sessions", "How many different keys they have."},
@@ -193,7 +195,8 @@ constexpr std::array workload_in_code = {
 std::string setting_lines(const Setting& setting) {
     std::string says = meaning_of(setting);
     says += fmt::format("{}Allowed: {}.", says.empty() ? "" : " ", setting.allowed);
-    // A system lists all words as mistakes to keep a choice, such as the broker, out of advice.
+    // A setting that lists all its values as mistakes, such as `broker`, only does so to be left
+    // out of suggested fixes. Do not call those values unsafe.
     if (!setting.mistakes.empty() && setting.mistakes.size() != setting.words.size())
         says += fmt::format(" Known to be unsafe: {}.", fmt::join(setting.mistakes, ", "));
     const bool is_number = setting.words.empty() && setting.allowed.starts_with("a number");
@@ -213,7 +216,8 @@ std::string promises_comment(const Scenario& usual) {
 }
 
 std::string chat_members() {
-    // Stored stories rest on the defaults, so only a new one can start with these.
+    // These values are safer than the defaults. The defaults cannot change, because saved stories
+    // depend on them, so only new stories start with these.
     Scenario safe;
     safe.system.republisher.republish = Republish::by_age_when_idle;
     safe.system.database.replication = Replication::synchronous;

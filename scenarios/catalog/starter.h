@@ -6,11 +6,11 @@
 
 namespace redeliver::scenarios {
 
-/// A story of a small system to begin with: every setting that matters, each with what it stands
-/// for, what is allowed, and the value that it has without its line.
+/// Returns the text of a small starter story, for a user to edit. It lists the important settings
+/// with their defaults, each with a comment that gives its meaning and allowed values.
 ///
-/// Of chat it is a choice of its settings; of other systems all that they declare, and the faults
-/// and promises of their own story.
+/// For the chat system, that is a selection of its settings. For any other system, it is all
+/// declared settings, plus the faults and promises of the system's default story.
 std::string starter_story(const std::string& name, const SystemKind& system);
 
 }  // namespace redeliver::scenarios

@@ -23,13 +23,15 @@ constexpr DurationRange some_time = {.least = std::chrono::milliseconds{1}};
 
 struct RateUnit {
     std::string_view text;
-    Rate unit;  ///< One in this time.
+    Rate unit;  ///< The Rate of one message per this unit of time.
 };
-/// A day has no whole number of thousandths an hour; a minute and a second have.
+/// There is no `/d`, because one message per day is not a whole number as a Rate, which counts
+/// thousandths of a message per hour.
 constexpr std::array rate_units = {RateUnit{"/s", 3'600 * per_hour}, RateUnit{"/m", 60 * per_hour},
                                    RateUnit{"/h", per_hour}};
 
-/// `40/s`, `2.5/m`; nothing for what is no rate, or has more digits than count.
+/// Parses a rate such as `40/s` or `2.5/m`. Returns nothing if the text is not a rate, or has too
+/// many digits.
 std::optional<Rate> parse_rate(std::string_view text) {
     for (const RateUnit& each : rate_units) {
         if (!text.ends_with(each.text)) continue;
@@ -84,7 +86,7 @@ void point_fields(Fields& in, Arrivals::Point& point) {
     in.require({"at", "rate"});
 }
 
-/// The only rate, or a curve of several.
+/// Reads or writes either a constant `rate`, or a `curve` of rates over the day.
 void curve_fields(Fields& in, Arrivals& arrivals) {
     const bool is_steady = arrivals.curve.size() == 1;
     const auto present_if = [](bool is_there) {
@@ -116,7 +118,7 @@ void burst_fields(Fields& in, Arrivals& arrivals) {
     in.duration("within", arrivals.within);
 }
 
-/// Microseconds with blanks between them.
+/// Reads or writes `instants`: arrival times in microseconds, as one string separated by spaces.
 void instants_field(Fields& in, Arrivals& arrivals) {
     std::string text;
     for (const sim::Duration instant : arrivals.instants)
@@ -140,7 +142,8 @@ void instants_field(Fields& in, Arrivals& arrivals) {
     }
 }
 
-/// The program puts the numbers of a table in its place before it reads a story.
+/// Rejects references to a CSV file. `take_in_tables` replaces them with their data before a story
+/// file is read, so any that remain are invalid.
 void table_fields(Fields& in) {
     const bool has_file = in.has("csv", Presence::absent) == Presence::present;
     bool has_column = false;
@@ -172,7 +175,7 @@ void arrivals_fields(Fields& in, Arrivals& arrivals) {
         return;
     }
     in.require({"lasts"});
-    if (arrivals.lasts == sim::Duration{0}) return;  // And nothing comes.
+    if (arrivals.lasts == sim::Duration{0}) return;  // No messages arrive.
     if (const std::uint64_t count = count_of(arrivals); count > max_runs)
         in.reject("", fmt::format("found {} messages in all, allowed are {}", count, max_runs));
 }

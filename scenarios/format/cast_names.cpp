@@ -18,7 +18,7 @@ Vocabulary servers_of(const Scenario& scenario) {
 
 Vocabulary operations_of(const Scenario& scenario) {
     std::vector<std::string> texts = system_of(scenario).operations(scenario);
-    texts.erase(texts.begin());  // `none` cannot be performed.
+    texts.erase(texts.begin());  // Drop the placeholder `none`, which is not a real operation.
     return {"operation", std::move(texts)};
 }
 
@@ -54,7 +54,8 @@ void CastNames::add_absent(const std::vector<std::string>& nodes) {
 
 const model::OrderInfo* CastNames::orders_of(std::string_view target) const {
     const bool is_selector = std::ranges::count(selectors_, target) > 0;
-    // A node that a setting has removed takes the orders of the others of its name.
+    // A node that a setting has removed, such as `worker-3`, accepts the same admin commands as the
+    // remaining nodes with its prefix.
     const auto stem = [](std::string_view node) { return node.substr(0, node.rfind('-')); };
     for (const Member& member : members_)
         if (member.name == target) return member.orders;

@@ -8,28 +8,31 @@
 
 namespace redeliver::scenarios::json {
 
-/// The names that a fault may use: the nodes of a system, and the runs of a workload.
+/// The names that are valid in a story's faults: the system's nodes and the workload's runs.
 class CastNames {
 public:
-    /// `last_message` is the largest number of a message.
+    /// `last_message` is the highest message number of the workload.
     CastNames(const Scenario& scenario, std::uint64_t last_message);
 
-    /// Lets faults name these nodes too, which the system does without.
+    /// Also accepts these nodes, which the system lacks. A fault may name one, and then does
+    /// nothing.
     void add_absent(const std::vector<std::string>& nodes);
 
-    /// The orders that a node, or the part that a selector chooses from, takes; or null.
+    /// Returns the admin commands that `target`, a node or a selector, accepts. Null if it has
+    /// none.
     const model::OrderInfo* orders_of(std::string_view target) const;
-    /// Nodes and selectors.
+    /// Valid targets of a fault: nodes, and selectors such as `leader` that pick a node later.
     const Vocabulary& targets() const { return targets_; }
-    /// Nodes and `*`.
+    /// Valid far ends of a network partition: nodes, and `*` for all other nodes.
     const Vocabulary& far_ends() const { return far_ends_; }
     const Vocabulary& nodes() const { return nodes_; }
     /// Nodes that can fail over.
     const Vocabulary& servers() const { return servers_; }
     const Vocabulary& operations() const { return operations_; }
     const std::vector<HandlerStep>& handler_steps() const { return handler_steps_; }
-    /// A node, or `run-6`, `run-6b` of a message that there is; of a system that is not chat, whose
-    /// messages may be about anything, every text.
+    /// Whether `text` is a valid subject of a fault. In the chat system, that is a node, or a run
+    /// id such as `run-6` or `run-6b` of an existing message. Other systems name their messages
+    /// freely, so any text is accepted.
     bool is_subject(std::string_view text) const;
     std::uint64_t last_message() const { return last_message_; }
 

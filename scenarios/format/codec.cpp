@@ -9,13 +9,13 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// `$schema` is for editors: it tells them what may stand where.
+/// Removes the key `$schema`, which only editors use, for completion and validation.
 void forget_schema(json::Value& object) {
     std::erase_if(object.children,
                   [](const json::Value& member) { return member.key == "$schema"; });
 }
 
-/// The whole of a file: a scenario, or a case with one in it.
+/// Parses a file that holds a scenario, or a case that contains one, and removes `$schema`.
 json::Value parse_file(std::string_view text, std::string_view file_name) {
     json::Value whole = json::parse(text, file_name);
     forget_schema(whole);
@@ -64,7 +64,8 @@ Scenario read_scenario(std::string_view text, std::string_view file_name,
     return scenario_in(parse_file(text, file_name), file_name, tables);
 }
 
-// Members are named through references that a reader assigns to, hence the copies here and below.
+// The `*_fields` functions serve both reading and writing, so they take non-const references. That
+// is why the `write_*` functions work on a copy.
 std::string write_scenario(const Scenario& scenario) {
     Scenario copy = scenario;
     return write([&](json::Fields& in) { json::scenario_fields(in, copy); });
@@ -97,7 +98,8 @@ std::variant<Scenario, Case> read_story_or_case(std::string_view text, std::stri
 
 std::string write_case(const Case& recorded) {
     Case copy = recorded;
-    // Where both keys mean the same, the file stays in case format 1.
+    // If `until` and `start_until` are equivalent for this case, write `until`, so that the file
+    // stays in case format 1.
     if (Faults& faults = copy.scenario.faults;
         copy.ends_faults_in_time && faults.random.empty() && !faults.until)
         std::swap(faults.until, faults.start_until);

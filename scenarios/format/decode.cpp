@@ -92,7 +92,7 @@ constexpr std::size_t most_buckets = 20'000;
 
 using Bucket = sim::Histogram::Bucket;
 
-/// Each bucket begins where the one before it ends, unless it says otherwise.
+/// Reads a histogram. A bucket without `from` starts where the previous bucket ends.
 sim::Distribution decode_histogram(Fields& in) {
     std::vector<Bucket> buckets;
     sim::Duration end{};

@@ -15,7 +15,7 @@ namespace {
 
 constexpr NumberRange intensities = {0, max_intensity};
 
-// ------------------------------------------------------------------ what
+// ------------------------------------------------------------------ what a fault does
 
 constexpr std::array<std::string_view, 13> what_keys = {
     "crash",    "pause",     "drop",    "reset",       "slow",  "partition", "clock_step",
@@ -73,7 +73,8 @@ void fields_of(Fields& in, sim::Fail& fail, const CastNames&) {
     in.word("repeat", fail.repeat);
 }
 
-/// Gives the variant the alternative of this number, unless it has it.
+/// Switches `what` to the alternative with index `which`. Keeps its value if it already holds that
+/// alternative.
 template <std::size_t... number>
 void make_alternative(sim::What& what, std::size_t which, std::index_sequence<number...>) {
     const auto make = [&]<std::size_t each>(std::integral_constant<std::size_t, each>) {
@@ -83,7 +84,7 @@ void make_alternative(sim::What& what, std::size_t which, std::index_sequence<nu
 }
 
 void what_fields(Fields& in, sim::What& what, const CastNames& names) {
-    // The last key, `fail`, needs the steps of handlers.
+    // The last key, `fail`, is only valid in a system that has handler steps (a pipeline).
     const bool has_handlers =
         std::holds_alternative<sim::Fail>(what) || !names.handler_steps().empty();
     const std::size_t which = in.alternative(
@@ -96,7 +97,7 @@ void what_fields(Fields& in, sim::What& what, const CastNames& names) {
         what);
 }
 
-// ------------------------------------------------------------------ when
+// ------------------------------------------------------------------ when a fault fires
 
 constexpr std::array<std::string_view, 4> when_keys = {"at", "operation", "before", "after"};
 
@@ -146,7 +147,8 @@ void step_fields(Fields& in, sim::AtStep& step, const CastNames& names) {
     in.require({"subject"});
 }
 
-/// `"before": "ack", "in": "billing"`
+/// Reads or writes a fault's position at a step of a pipeline's handler, such as `"before": "ack",
+/// "in": "billing"`.
 void handler_step_fields(Fields& in, std::string_view key, sim::AtStep& step,
                          const CastNames& names) {
     HandlerStep chosen = handler_step_in(step.operation);
@@ -189,7 +191,7 @@ void when_fields(Fields& in, sim::When& when, const CastNames& names) {
     }
 }
 
-// ------------------------------------------------------------------ both
+// ------------------------------------------------------------------ whole faults
 
 void reject_misunderstood(Fields& in, const std::string& target, const sim::Order& order,
                           const CastNames& names) {

@@ -130,7 +130,8 @@ void expectation_fields(Fields& in, Expectations& expect, const SystemKind& syst
     in.word("excuse", expect.excuse);
     const auto has_unreached =
         expect.unreached.empty() ? Fields::Presence::absent : Fields::Presence::present;
-    // A repair can move a step, so a path that names nothing is a warning, and no error.
+    // `unreached` accepts any text. A fix can move a step, so an unknown path only causes a
+    // warning.
     constexpr std::size_t longest_path = 500;
     if (!system.coverage_points().empty() &&
         in.has("unreached", has_unreached) == Fields::Presence::present)
@@ -150,7 +151,8 @@ void twin_fields(Fields& in, std::optional<Twin>& twin, const SystemKind& system
     });
 }
 
-/// Drawn, they would strike nobody, and the story would stay green.
+/// Rejects a kind of random fault that has no target in this system. Such a fault would never fire,
+/// and the story would pass without testing it.
 void reject_faults_of_nobody(Fields& in, const Scenario& scenario) {
     if (scenario.faults.random.empty()) return;
     const std::vector<Member> members = system_of(scenario).members(scenario);
@@ -178,7 +180,8 @@ void system_fields(Fields& in, Scenario& scenario) {
                       fmt::format("found \"{}\", a system that is not part of this program: "
                                   "the program that wrote the file knows it",
                                   printable(name, 60)));
-        // Each pipeline is a kind of its own, and they all have the same name.
+        // Every pipeline has its own SystemKind, but all share one name. So keep the current kind
+        // if the name has not changed.
         if (name != system_of(scenario).name())
             scenario.kind = found == built_in_systems().front() ? nullptr : found;
     }
@@ -209,7 +212,7 @@ void scenario_fields(Fields& in, Scenario& scenario) {
 
 void plan_fields(Fields& in, Plan& plan, const Scenario& scenario) {
     messages_fields(in, plan.messages, scenario.system);
-    // A fault about a message that was taken out of the plan is inert, and no mistake.
+    // A fault may name a message that was removed from the plan. It is valid, and does nothing.
     CastNames names = names_in(scenario, plan.messages, names_in(scenario).last_message());
     names.add_absent(scenario.faults.absent);
     fault_plan_fields(in, "faults", plan.faults, names);

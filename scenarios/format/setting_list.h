@@ -10,9 +10,9 @@
 
 namespace redeliver::scenarios {
 
-/// Applies the settings to a story or a case, in their order. One that is refused is tried again
-/// after the others, because it may need them: `brokers=1` needs `replication.factor=1`. Throws the
-/// BadInput of the first one that never fits.
+/// Applies the `--set` arguments to a story or a case, in order. A rejected setting is retried
+/// after the others, because it may depend on them: `brokers=1` needs `replication.factor=1`. If
+/// some still fail, throws the BadInput of the first.
 template <class Target>
 void apply_settings(Target& target, std::vector<std::string> settings) {
     while (!settings.empty()) {

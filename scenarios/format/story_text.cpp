@@ -17,7 +17,8 @@ void erase_member(json::Value& object, std::string_view key) {
     std::erase_if(object.children, [&](const json::Value& each) { return each.key == key; });
 }
 
-/// Makes the changes from `before` to `after` in `text`, which may leave out members of both.
+/// Applies the differences between `before` and `after` to `text`. Those two are complete, while
+/// `text` may omit members.
 void copy_changes(json::Value& text, const json::Value& before, const json::Value& after) {
     constexpr auto object = json::Value::Kind::object;
     for (const json::Value& member : before.children)
@@ -35,14 +36,15 @@ void copy_changes(json::Value& text, const json::Value& before, const json::Valu
     }
 }
 
-/// `text`, which reads as `before`, changed so that it reads as `after`.
+/// Changes `text`, which describes `before`, so that it describes `after`.
 std::string rewritten(std::string_view text, const Scenario& before, const Scenario& after) {
     std::string whole = write_scenario(after);
     json::Value changed = json::parse(text, edited_file);
     copy_changes(changed, json::parse(write_scenario(before), edited_file),
                  json::parse(whole, edited_file));
     std::string brief = print(changed);
-    // A default may depend on a value that has changed, or an object may need all of its members.
+    // Check that the short text means `after`, and fall back to the full text if not. A default may
+    // depend on a changed value, or an object may require all of its members.
     try {
         if (write_scenario(read_scenario(brief, edited_file)) == whole) return brief;
     } catch (const BadInput&) {

@@ -6,18 +6,19 @@
 
 #include "scenarios/story/scenario.h"
 
-/// Stories as the text that a person edits. write_scenario() would spell out every default.
-/// All functions throw BadInput, and drop comments.
+/// Edits the text of a story and keeps it short, whereas write_scenario() spells out every default.
+/// All functions drop comments, and throw BadInput for invalid input.
 namespace redeliver::scenarios {
 
-/// The text with these arguments of `--set` applied, and otherwise as short as it was.
+/// Returns the text with these `--set` arguments applied. Omitted defaults stay omitted.
 std::string text_with_settings(std::string_view text, const std::vector<std::string>& settings);
 
-/// The same, changed so that it reads as `after`.
+/// Returns the text with the changes that make it describe `after`. Omitted defaults stay omitted.
 std::string text_changed_to(std::string_view text, const Scenario& after);
 
-/// The text of a story that expects its promises to hold, also those that it was written to break.
-/// Expected totals and rare paths are left out, because they describe the design before an edit.
+/// Prepares a story for editing: the result expects all its promises to hold, including those that
+/// the original was written to break. Expected totals and rare paths are removed, because they
+/// describe the design before the edit.
 std::string text_to_edit(std::string_view text);
 
 }  // namespace redeliver::scenarios

@@ -31,7 +31,8 @@ struct TableOf {
           column{.name = text_of(object, "column"), .unit = text_of(object, "unit")} {}
 };
 
-/// To three digits: a thousand in each power of ten, whatever was measured.
+/// Returns the width of the histogram bucket for this duration. Buckets have three significant
+/// digits, so there are at most a thousand for each power of ten.
 sim::Duration step_of(sim::Duration length) {
     sim::Duration step{1};
     while (length / step >= 1'000) step *= 10;
@@ -71,7 +72,7 @@ Value instants_of_table(const std::vector<sim::Duration>& instants) {
     return text_value(std::move(text));
 }
 
-/// What stands there, if it is an object that names a table.
+/// Returns the value at `pointer` if it is an object that refers to a CSV file, or else nullptr.
 // NOLINTNEXTLINE(misc-const-correctness): what is found in it is changed.
 Value* table_at(Value& story, std::string_view pointer) {
     const Value* const found = resolve(story, pointer);
@@ -89,7 +90,8 @@ void replace(Value& object, std::string_view key, Value content) {
     object.children.push_back(std::move(content));
 }
 
-/// Any duration of a system may be one that was measured.
+/// Replaces each CSV reference under `value` with a histogram. Any duration setting of a system may
+/// use measured data.
 void take_in_durations(Value& value, const FileReader& read) {
     if (table_at(value, "") == nullptr) {
         for (Value& child : value.children) take_in_durations(child, read);

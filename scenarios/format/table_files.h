@@ -7,11 +7,11 @@
 
 namespace redeliver::scenarios::json {
 
-/// What is in the file of this name, seen from the story that names it.
+/// Returns the contents of a file. `path` is relative to the story that refers to it.
 using FileReader = std::function<std::string(const std::string& path)>;
 
-/// Puts what tables say into a story that refers to them with `"csv": "calls.csv"`, so that it
-/// stands alone from then on. Throws BadInput, and what the reader throws.
+/// Replaces each reference such as `"csv": "calls.csv"` in a story with the file's data, so that
+/// the story no longer needs the file. Throws BadInput, and whatever `read` throws.
 void take_in_tables(Value& story, const FileReader& read);
 
 }  // namespace redeliver::scenarios::json

@@ -15,7 +15,8 @@ constexpr std::string_view blanks = " \t\r\n";
 constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
 constexpr std::string_view fence = "```";
 
-/// What Windows-1252 has from 0x80 to 0x9f, where Latin-1 has controls; nothing where it is empty.
+/// The Windows-1252 characters from 0x80 to 0x9f, where Latin-1 has control codes. Unassigned codes
+/// are empty.
 constexpr std::array<std::string_view, 32> windows_letters = {
     "€", "",  "‚", "ƒ", "„", "…", "†", "‡", "ˆ", "‰", "Š", "‹", "Œ", "", "Ž", "",
     "",  "‘", "’", "“", "”", "•", "–", "—", "˜", "™", "š", "›", "œ", "", "ž", "Ÿ"};
@@ -25,7 +26,7 @@ std::string in_windows(unsigned char byte) {
     return {static_cast<char>(0xc0 | (byte >> 6)), static_cast<char>(0x80 | (byte & 0x3f))};
 }
 
-/// Where a string or a comment that begins here ends; the same place if none does.
+/// Returns the offset just after the string or comment that starts at `at`, or `at` if none does.
 std::size_t after_quoted(std::string_view text, std::size_t at) {
     const auto end_of = [&](std::string_view end) {
         const std::size_t found = text.find(end, at + 2);
@@ -57,7 +58,8 @@ std::optional<Cause> other_encoding(std::string_view text, std::size_t at) {
                          byte, letter.empty() ? "" : " (it is " + letter + " in Windows-1252)")};
 }
 
-/// A fence is the first line, the line of the error, or follows on prose.
+/// Looks for a Markdown code fence. If the text starts like JSON, only the line of the error is
+/// checked. Any other text may have prose before the fence, so all its lines are checked.
 std::optional<Cause> markdown(std::string_view text, std::size_t at) {
     const std::size_t first =
         text.find_first_not_of(blanks, text.starts_with(byte_order_mark) ? 3 : 0);
@@ -88,7 +90,7 @@ std::optional<Cause> typographic_quote(std::string_view text, std::size_t at) {
 std::string without_trailing_commas(std::string_view text) {
     std::string result(text);
     constexpr std::size_t none = std::string_view::npos;
-    std::size_t comma = none;  // The last thing so far, and a value stands before it.
+    std::size_t comma = none;  // Offset of the last token, if it is a comma that follows a value.
     bool is_after_value = false;
     for (std::size_t at = 0; at < text.size();) {
         switch (text[at]) {

@@ -5,27 +5,28 @@
 #include <string>
 #include <string_view>
 
-/// Files as people write and save them, where that differs from JSON's grammar.
+/// Handles the ways in which hand-written files depart from strict JSON: trailing commas, wrong
+/// encodings and text pasted from elsewhere.
 namespace redeliver::scenarios::json {
 
-/// The same text, byte for byte, but for a blank where a comma is the last thing in a list or an
-/// object.
+/// Replaces each trailing comma in a list or an object with a space. All byte offsets stay the
+/// same.
 std::string without_trailing_commas(std::string_view text);
 
-/// With or without a byte order mark.
+/// Whether the text looks like UTF-16, with or without a byte order mark.
 bool is_utf16(std::string_view text);
 
-/// Why this is no JSON whatever it says: nothing is in it, or it is UTF-16.
+/// Returns an error message if the file is empty or in UTF-16, so that parsing it is pointless.
 std::optional<std::string> unreadable_as_a_whole(std::string_view text);
 
-/// Something that is there because of how a file was made.
+/// The cause of a parse error that comes from how the file was saved or pasted.
 struct Cause {
-    std::size_t at;    ///< Its first byte.
+    std::size_t at;    ///< Offset of the first offending byte.
     std::string says;  ///< What was found, and what to do about it.
 };
 
-/// What lies behind the error that a parser found at this byte: another encoding than UTF-8, a
-/// fence of Markdown, typographic quotation marks. Nothing when the JSON itself is wrong.
+/// Explains the parse error at byte `at`, if its cause is an encoding other than UTF-8, a Markdown
+/// code fence or typographic quotes. Returns nothing if the JSON itself is wrong.
 std::optional<Cause> cause_of_error(std::string_view text, std::size_t at);
 
 }  // namespace redeliver::scenarios::json

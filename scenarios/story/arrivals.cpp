@@ -17,11 +17,11 @@ using sim::Label;
 using sim::SubjectKey;
 
 constexpr sim::Duration day = std::chrono::hours{24};
-/// A curve is followed in steps: of 20 seconds where it lasts a day.
+/// A curve is approximated by this many constant steps. Over a whole day, each lasts 20 seconds.
 constexpr std::int64_t curve_steps = 4'320;
 constexpr std::uint64_t microseconds_of_rate = 1'000ull * 3'600'000'000;
 
-/// Of what no seed decides.
+/// The fixed seed for measured arrivals, whose messages must be the same in every trial.
 constexpr std::uint64_t of_every_trial = 0;
 
 Arrivals::Rate rate_at(const std::vector<Arrivals::Point>& curve, sim::Duration time) {
@@ -38,7 +38,7 @@ Arrivals::Rate rate_at(const std::vector<Arrivals::Point>& curve, sim::Duration 
            static_cast<std::uint64_t>(rise * (since.count() / 1'000) / (whole.count() / 1'000));
 }
 
-/// Steps of the time that arrivals last, each with its weight.
+/// Divides the arrival period into histogram buckets, each weighted by the rate at its midpoint.
 std::vector<Histogram::Bucket> steps_of(const Arrivals& arrivals) {
     const std::int64_t steps = arrivals.curve.size() == 1 ? 1 : curve_steps;
     std::vector<Histogram::Bucket> buckets;
@@ -52,7 +52,7 @@ std::vector<Histogram::Bucket> steps_of(const Arrivals& arrivals) {
     return buckets;
 }
 
-/// Of a curve: its mean rate times the time.
+/// Returns the number of messages that the curve produces: its mean rate times its duration.
 std::uint64_t curve_count(const Arrivals& arrivals, const std::vector<Histogram::Bucket>& steps) {
     if (steps.empty()) return 0;
     sim::Wide sum = 0;
@@ -70,7 +70,7 @@ std::uint64_t bursts_of(const Arrivals& arrivals) {
     return static_cast<std::uint64_t>((arrivals.lasts - sim::Duration{1}) / arrivals.every) + 1;
 }
 
-/// So many of these numbers, chosen by a draw each.
+/// Returns `count` different random indexes below `messages`.
 std::vector<std::uint32_t> chosen_among(const Choices& choices, Label label, std::size_t messages,
                                         std::size_t count) {
     std::vector<std::pair<std::uint64_t, std::uint32_t>> ranks;
@@ -107,7 +107,7 @@ void give_contents(std::vector<Message>& messages, const Workload& workload,
         messages[at].submissions = 2;
 }
 
-/// When each message comes, in ascending order.
+/// Returns the arrival time of each message, in ascending order.
 std::vector<sim::Duration> instants_of(const Arrivals& arrivals, const Choices& choices) {
     if (!arrivals.instants.empty()) return arrivals.instants;
     std::vector<sim::Duration> instants;

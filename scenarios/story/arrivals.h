@@ -10,43 +10,45 @@ namespace redeliver::scenarios {
 struct Message;
 struct Workload;
 
-/// When messages come, as load is described in life.
+/// When messages arrive: at a rate, along a daily curve, in bursts, or at measured times.
 ///
-/// Every seed draws instants of its own that fit the description. Instants that were measured are
-/// the same in every seed, as are the messages that come at them.
+/// For rates, curves and bursts, each seed gives different random arrival times. With measured
+/// times, both the times and the messages are the same for every seed.
 struct Arrivals {
-    /// Thousandths of a message an hour: half a message a second and three a day are whole numbers.
+    /// In thousandths of a message per hour, so that 0.5 per second and 3 per day are whole
+    /// numbers.
     using Rate = std::uint64_t;
     struct Point {
-        sim::Duration at{};  ///< Of the day.
+        sim::Duration at{};  ///< Time of day.
         Rate rate = 0;
         bool operator==(const Point&) const = default;
     };
 
-    /// The rate goes straight from one point to the next, and from the last to the first of the
-    /// next day. A single one is the rate all day.
+    /// The rate over the day. It is interpolated linearly between points, and from the last point
+    /// to the first of the next day. A single point means a constant rate.
     std::vector<Point> curve = {};
     sim::Duration from{};   ///< The time of the day at which a trial begins.
-    sim::Duration lasts{};  ///< Of rates and bursts.
-    /// So many messages at once, besides, every so often from the beginning on.
+    sim::Duration lasts{};  ///< How long the rate, the curve and the bursts continue.
+    /// Messages per burst, in addition to the curve. The first burst is at the start of the trial,
+    /// and another follows after each `every`.
     std::uint32_t burst = 0;
     sim::Duration every{};
-    sim::Duration within{};  ///< Of one burst.
-    /// As measured, in ascending order; nothing else is there then.
+    sim::Duration within{};  ///< The time over which the messages of one burst are spread.
+    /// Measured arrival times, in ascending order. If there are any, the other fields are unused.
     std::vector<sim::Duration> instants = {};
 
     bool are_given() const { return !curve.empty() || burst > 0 || !instants.empty(); }
     bool operator==(const Arrivals&) const = default;
 };
 
-/// How many there are, in every seed.
+/// Returns the number of messages, which is the same for every seed.
 std::uint64_t count_of(const Arrivals& arrivals);
 
-/// Nothing comes later than this.
+/// Returns an upper bound on the time of the last arrival.
 sim::Duration end_of(const Arrivals& arrivals);
 
-/// The messages of a workload whose arrivals are given, in the order in which they come, with the
-/// contents that it asks for.
+/// Generates the messages of a workload that has `arrivals`, in order of arrival. Includes the
+/// poison, killer, flaky and duplicate messages that the workload asks for.
 std::vector<Message> arriving_messages(const Workload& workload, std::uint32_t users,
                                        std::uint64_t seed);
 

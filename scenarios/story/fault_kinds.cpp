@@ -53,7 +53,8 @@ private:
              const SystemKind* system) {
         for (const FaultInfo& info : faults) {
             Row& row = by_kind.at(static_cast<std::size_t>(info.kind));
-            if (row.info == &info) continue;  // Another system has the same part.
+            // Already added for another system that has the same part.
+            if (row.info == &info) continue;
             refuse_clash(info, row.info, kinds);
             row = {&info, part, system};
             if (info.placement != model::Placement::never) kinds.push_back(info);
@@ -143,7 +144,7 @@ bool can_strike(FaultKind kind, std::span<const Member> members) {
     case Whom::server:
     case Whom::anybody: return has_server;
     case Whom::gateway:
-    case Whom::user: return has(Role::gateway);  // A user that submits again asks a gateway.
+    case Whom::user: return has(Role::gateway);  // A user's resubmissions need a gateway.
     }
     return false;
 }

@@ -6,8 +6,8 @@
 
 #include "model/part.h"
 
-/// The one table of faults. The engine, the parts and the systems of the program fill it. Plans
-/// draw from its kinds, and searches try its variants at every step.
+/// The registry of all faults, filled by the engine, the parts (brokers and databases) and the
+/// systems. Random plans sample its kinds, and searches try its variants at every step.
 namespace redeliver::scenarios {
 
 using model::FaultInfo;
@@ -21,8 +21,8 @@ using model::Whom;
 class SystemKind;
 struct Member;
 
-/// In the order of their numbers. `add_system` invalidates what these four return. The
-/// kinds are those that a plan can draw.
+/// The two lists are sorted by number, and `fault_kinds` has only the kinds that a random plan can
+/// use. `add_system` invalidates what these four functions return.
 std::span<const FaultInfo> fault_kinds();
 std::span<const VariantInfo> fault_variants();
 const FaultInfo& info_of(FaultKind kind);
@@ -36,19 +36,19 @@ std::optional<FaultVariant> find_variant(std::string_view name);
 /// taken.
 void add_faults_of(const SystemKind& system);
 
-/// Whether the engine, the system or one of its parts has this kind.
+/// Whether this kind of fault belongs to the engine, the system or one of the system's parts.
 bool has_fault(const SystemKind& system, FaultKind kind);
-/// Whether a kind that targets servers applies to a node of this part, which may be null.
+/// Whether a kind of fault that targets servers applies to a node of `part`, which may be null.
 bool applies_to(FaultKind kind, const model::PartInfo* part);
-/// Whether a system with these nodes has a target for the kind.
+/// Whether a system with these nodes has a target for this kind of fault.
 bool can_strike(FaultKind kind, std::span<const Member> members);
 
-/// `before_send`, …, `end`; `instant`.
+/// The name of a phase: an injection point from `before_send` to `end`, or `instant`.
 std::string_view text(Phase place);
 std::string_view text(sim::Point point);
-/// `to its connections`
+/// A phrase that says what a fault is done to, such as `to its connections`.
 std::string_view text(Victim victim);
-/// All of them, points first.
+/// All phases: the injection points first, and then `instant`.
 std::span<const Phase> all_phases();
 
 }  // namespace redeliver::scenarios

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::uint64_t few_messages = 100;
 constexpr Duration soon_gone = std::chrono::minutes{10};
-/// Of a republisher: see housekeeping.cpp.
+/// The most rows that the republisher handles in one poll. See housekeeping.cpp.
 constexpr std::uint64_t rows_per_poll = 100;
 
 Duration coming_of(const Workload& workload) {
@@ -29,7 +29,7 @@ std::uint64_t republished_in(Duration backlog, const Republisher& policy) {
     return rows_per_poll * static_cast<std::uint64_t>((backlog - policy.age) / policy.interval);
 }
 
-/// The product of a time and a number, divided, as far as there are durations.
+/// Returns `time * by / divided_by`, capped so that it does not overflow a Duration.
 Duration scaled(Duration time, std::uint64_t by, std::uint64_t divided_by) {
     const sim::Wide product =
         static_cast<sim::Wide>(static_cast<std::uint64_t>(time.count())) * by / divided_by;
@@ -37,7 +37,8 @@ Duration scaled(Duration time, std::uint64_t by, std::uint64_t divided_by) {
     return Duration{static_cast<std::int64_t>(std::min(product, longest))};
 }
 
-/// Whether somebody works on a message that comes a second time while the first work goes on.
+/// Whether, under this policy, a worker processes a duplicate while the original is still in
+/// progress.
 bool works_on_all_that_comes(Deduplicate policy) {
     switch (policy) {
     case Deduplicate::unique_reply:
@@ -88,7 +89,8 @@ std::uint32_t republished_while_worked_on(const Scenario& scenario) {
         return 0;
     constexpr std::uint32_t thousand = 1'000;
     constexpr std::uint64_t step = std::numeric_limits<std::uint64_t>::max() / thousand;
-    std::uint32_t longer = 0;  // Samples grow with their bits.
+    // `sample` grows with its argument, so the loop walks the quantiles from the top.
+    std::uint32_t longer = 0;
     while (longer < thousand &&
            worker.work_time.sample(step * (thousand - longer) - step / 2) > republisher.age)
         ++longer;

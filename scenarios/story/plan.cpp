@@ -34,8 +34,8 @@ struct Ranked {
     auto operator<=>(const Ranked&) const = default;
 };
 
-/// The messages that get a special content: `count` different ones, chosen by the least
-/// of a draw each, so that adding a message moves at most one choice.
+/// Chooses `count` different messages at random, for example to make them poison. Each message gets
+/// a random rank, and the lowest ranks win. So adding a message changes at most one choice.
 std::vector<Ranked> choose(const Choices& choices, Label label, std::uint32_t messages,
                            std::uint32_t count) {
     std::vector<Ranked> least(std::min(count, messages));  // A heap, with the greatest on top.
@@ -59,6 +59,8 @@ std::vector<Ranked> choose(const Choices& choices, Label label, std::uint32_t me
 
 }  // namespace
 
+/// Generates the random faults of a plan. It places them at random times, or at the operations in
+/// `book`, which lists those of a baseline trial.
 class FaultDraws {
 public:
     FaultDraws(const Scenario& scenario, const AddressBook& book)
@@ -101,7 +103,8 @@ public:
         return drawn;
     }
 
-    /// Places that the book has something to offer for.
+    /// Returns the phases at which this kind can be injected: `instant`, and each injection point
+    /// that has a matching operation in the baseline trial.
     std::vector<Phase> phases_of(FaultKind kind) const {
         std::vector<Phase> places;
         for (const Phase place : info_of(kind).phases)
@@ -113,14 +116,15 @@ public:
     }
 
 private:
-    /// When a fault strikes: at a point of an operation, or at an instant where there is none.
+    /// When a fault fires: at `point` of the operation `entry`, or at the time `at` if `entry` is
+    /// null.
     struct Moment {
         const AddressEntry* entry = nullptr;
         Point point{};
         sim::Instant at{};
     };
 
-    /// Whether a kind that targets servers can target this one.
+    /// Whether this kind of fault, which targets servers, can target `node`.
     bool is_target(FaultKind kind, sim::NodeId node) const {
         const Whom whom = info_of(kind).whom;
         const bool fits =
@@ -135,7 +139,8 @@ private:
         return (static_cast<std::uint64_t>(kind) + 1) << 32 | each;
     }
 
-    /// Whoever does the step, or the server that it is asked of, is whom the kind strikes.
+    /// Whether this kind of fault can be injected at `point` of the operation `entry`. The node
+    /// that performs the operation, or the server that receives it, must be a valid target.
     bool is_drawn_at(FaultKind kind, Point point, const AddressEntry& entry) const {
         const bool is_work = entry.server == sim::NodeId::none;
         if (is_work != (point >= Point::start)) return false;
@@ -153,7 +158,7 @@ private:
         return false;
     }
 
-    /// Builds it where it will lie: a fault is several strings, and costly to move.
+    /// Constructs the fault in place in the plan: it holds several strings, and is costly to move.
     template <class Effect>
     void add(sim::FaultPlan& plan, const Moment& moment, std::string_view target,
              Effect effect) const {
@@ -162,7 +167,8 @@ private:
         }});
     }
 
-    /// Adds one fault, or none if it has no place. A rolling kind adds one for each worker.
+    /// Adds one random fault, or none if there is nowhere to inject it. A rolling fault, such as a
+    /// deployment, adds one for each worker.
     void draw_into(sim::FaultPlan& plan, FaultKind kind, const Draws& draws) const {
         const FaultInfo& info = info_of(kind);
         const auto what = [&] { return info.effect(measures(info, draws), {}); };
@@ -198,8 +204,8 @@ private:
         }
     }
 
-    /// Of a kind that is spread over all its places alike, so that none is rare: first the place is
-    /// drawn, then the operation.
+    /// Adds a fault with `Placement::spread`. It chooses a random phase first and then an
+    /// operation, so that every phase is equally likely.
     void spread(sim::FaultPlan& plan, FaultKind kind, const Draws& draws) const {
         const auto [known, is_new] = phases_.try_emplace(kind);
         std::vector<Phase>& places = known->second;
@@ -225,7 +231,7 @@ private:
             [&] { return effect(kind, draws, name(entry->node), asked); });
     }
 
-    /// The target of a fault that is not given by the step at which it fires.
+    /// Chooses a random target, for a fault whose target does not follow from its step.
     std::string target_of(FaultKind kind, const Draws& draws) const {
         const FaultInfo& info = info_of(kind);
         if (info.whom == Whom::worker) return worker(draws);
@@ -253,7 +259,8 @@ private:
         return one_of(workers_, Label{"worker"}, draws);
     }
 
-    /// `performer` does the step, or is the target of a fault at an instant.
+    /// Builds the fault's effect with random parameters. `performer` is the node that performs the
+    /// step, or the target of a fault that fires at a fixed time.
     sim::What effect(FaultKind kind, const Draws& draws, const std::string& performer,
                      const std::string& server) const {
         const bool is_known = std::ranges::any_of(
@@ -276,7 +283,7 @@ private:
     static bool is_gateway(Role role) { return role == Role::gateway; }
 
     Moment instant(const Draws& draws) const {
-        // Where arrivals are given they say how long the traffic lasts, and no trial has to.
+        // With `arrivals`, the length of the traffic is known without a baseline trial.
         const Arrivals& arrivals = scenario_.workload.arrivals;
         const Duration traffic =
             arrivals.are_given() ? end_of(arrivals) : book_.end.time_since_epoch();
@@ -284,7 +291,7 @@ private:
         return {.at = sim::at(draws.up_to(Label{"instant"}, last))};
     }
 
-    /// At some step of some node of such a role; whoever performs it is the target.
+    /// Chooses a random step of a node whose role `is_wanted`. That node is the fault's target.
     std::optional<Moment> at_step(FaultKind kind, const Draws& draws,
                                   bool (*is_wanted)(Role)) const {
         const auto* const entry = pick(kind, {}, draws, [&](const AddressEntry& candidate) {
@@ -325,8 +332,9 @@ private:
         });
     }
 
-    /// Three of four times among what is about a run: polls are many and alike. Never where the
-    /// faults are over: there it would lapse.
+    /// Chooses a random operation that satisfies `wanted`. Three times out of four, only operations
+    /// on a message are considered, because polls are numerous and all alike. Operations after the
+    /// fault window are excluded, because a fault there would never fire.
     template <class Wanted>
     const AddressEntry* pick(FaultKind kind, Phase place, const Draws& draws, Wanted wanted) const {
         const auto [known, is_new] = candidates_.try_emplace({kind, place});
@@ -367,11 +375,11 @@ private:
 
     const Scenario& scenario_;
     const AddressBook& book_;
-    sim::Instant until_;  // Faults strike until then.
+    sim::Instant until_;  // The end of the fault window.
     std::string nobody_;
     std::vector<std::string> names_;
-    std::vector<Role> roles_;           // Of the nodes that are called so.
-    std::vector<std::size_t> servers_;  // Positions among the names.
+    std::vector<Role> roles_;           // The role of each node in `names_`.
+    std::vector<std::size_t> servers_;  // Indexes into `names_`.
     std::vector<std::size_t> workers_;
     std::vector<const model::PartInfo*> parts_;
     model::FaultLimits limits_;
@@ -380,15 +388,15 @@ private:
         std::vector<const AddressEntry*> all;
         std::vector<const AddressEntry*> about_runs;
     };
-    mutable std::map<std::pair<FaultKind, Phase>, Candidates> candidates_;  // As far as asked for.
-    mutable std::map<FaultKind, std::vector<Phase>> phases_;                // These too.
+    mutable std::map<std::pair<FaultKind, Phase>, Candidates> candidates_;  // Cache for `pick`.
+    mutable std::map<FaultKind, std::vector<Phase>> phases_;                // Cache for `spread`.
 };
 
 namespace {
 
 void give_content(std::vector<Message>& messages, const Workload& workload,
                   const Choices& choices) {
-    // One ranking for all three, so that no message is poison and killer at once.
+    // Choose poison, killer and flaky messages together, so that no message gets two of these.
     const auto chosen =
         choose(choices, Label{"content"}, static_cast<std::uint32_t>(messages.size()),
                workload.poison + workload.killers + workload.flaky);
@@ -449,7 +457,8 @@ std::vector<Message> draw_workload(const Scenario& scenario, std::uint64_t seed)
 }
 
 std::string small_workload(const Workload& load, std::uint32_t messages) {
-    // All at once, because the values of a workload would contradict each other on the way.
+    // Set the whole workload at once. Setting its values one by one could pass through an invalid
+    // combination.
     return fmt::format(
         R"(workload={{"runs":{},"sessions":{},"poison":{},"killers":{},"flaky":{},"failures":{},)"
         R"("duplicates":{}}})",

@@ -45,7 +45,8 @@ namespace {
 
 }  // namespace
 
-// Asked for each place where a fault can be drawn, and then it is known.
+// The end of the fault window: the story's own value, or else a default that is computed from its
+// messages and pinned faults.
 Duration faults_until(const Scenario& scenario) {
     if (scenario.faults.until) return *scenario.faults.until;
     if (scenario.faults.start_until) return *scenario.faults.start_until;

@@ -23,8 +23,8 @@
 #include "sim/names.h"
 #include "sim/world.h"
 
-/// What search, explanation and reports know of a system, and nothing else. The chat back end is
-/// one, whatever somebody writes in C++ another.
+/// The interface through which searches, explanations and reports use a simulated system. The chat
+/// system implements it, and so does every system that a user writes in C++.
 namespace redeliver::scenarios {
 
 namespace json {
@@ -36,43 +36,45 @@ using model::Thresholds;
 
 /// What the servers hold at one step.
 struct StateSnapshot {
-    sim::StepNumber after = sim::no_step;  ///< The step whose effects are in.
+    sim::StepNumber after = sim::no_step;  ///< The last step whose effects are included.
     sim::Instant at{};
     std::vector<model::Table> tables = {};
     /// What the clock of each table's node shows, as the time since the trial began.
     std::map<std::string, Duration> clocks = {};
 };
 
-/// A digest of the state that a trial is in. Equal states go on equally and are judged equally.
+/// A hash of a trial's current state. Trials in equal states continue in the same way, and get the
+/// same verdicts.
 class StateKey : public sim::StepSink {
 public:
     virtual ~StateKey() = default;
     virtual std::uint64_t now() = 0;
 };
 
-/// The system of one trial, in a world that is armed with the plan and ready to run.
+/// The running instance of a system for one trial. Its world has the plan's faults scheduled, and
+/// is ready to run.
 class Deployment {
 public:
     virtual ~Deployment() = default;
 
     virtual sim::World& world() = 0;
     virtual std::span<const model::Part* const> parts() const = 0;
-    /// Counts whatever may have changed what a snapshot shows.
+    /// A counter that changes whenever the result of `snapshot` may have changed.
     virtual std::uint64_t changes() const;
     StateSnapshot snapshot(sim::StepNumber after, sim::Instant at);
     /// Null if the system cannot tell when two states are the same.
     virtual std::unique_ptr<StateKey> make_state_key() { return nullptr; }
-    /// Call it before the trial runs. The system may then add its remarks to the recording.
+    /// Lets the system add its own notes to the recording. Call it before the trial runs.
     virtual void annotate(Recording& /*recording*/) {}
 };
 
 struct PromiseVerdict {
-    std::string_view name;  ///< Of SystemKind::promises: outlives everything.
+    std::string_view name;  ///< From SystemKind::promises, so it never dangles.
     properties::Verdict verdict;
 };
 
 struct ReachedPath {
-    std::string_view name;  ///< Of SystemKind::rare_paths.
+    std::string_view name;  ///< From SystemKind::rare_paths.
     std::uint64_t count = 0;
 };
 
@@ -82,55 +84,61 @@ struct Total {
     std::uint64_t value = 0;
 };
 
-/// What a check of the story looks at, in its order.
+/// The values that a trial produced for one of the story's `expect.checks`. `Judged::checks` has
+/// them in the story's order.
 struct Checked {
-    std::vector<Total> totals;  ///< Of its messages, as far as messages have them.
-    std::string shared;         ///< `2 + 1`
+    /// Totals over the check's range of messages. Only per-message totals are counted.
+    std::vector<Total> totals;
+    std::string shared;  ///< How many of those messages each worker received first: `2 + 1`.
 };
 
-/// How a system judges a trial.
+/// The evaluation of one trial: verdicts, rare paths and totals.
 struct Judged {
     std::vector<PromiseVerdict> verdicts;  ///< In the order of SystemKind::promises.
-    std::vector<ReachedPath> reached;      ///< All rare paths, in their order.
+    std::vector<ReachedPath> reached;      ///< In the order of SystemKind::rare_paths.
     std::vector<Total> totals;
     std::vector<Checked> checks = {};
     properties::Outcomes outcomes;
-    /// Of all consumer groups, without the rebalance that first forms each group.
+    /// Rebalances of all consumer groups, except the one that first forms each group.
     std::uint64_t rebalances = 0;
     /// For each of SystemKind::coverage_points, whether it ran.
     std::vector<std::uint8_t> covered = {};
-    /// The trial ended while a message was retried without end.
+    /// The trial ended while a message was in an endless retry loop.
     bool has_endless_retry = false;
-    /// That message is one that could succeed, and no poison.
+    /// The endlessly retried message is not poison, so it could have succeeded.
     bool has_endless_healthy_retry = false;
 };
 
-/// Watches a trial, says when it is over, and judges it. Made once, for one trial after the other,
-/// so that it keeps what is costly to make.
+/// Observes a trial, decides when it is over, and evaluates it. One referee is reused for many
+/// trials, because its state is costly to build.
 class Referee : public sim::Supervisor {
 public:
-    /// What somebody will ask for: nothing, what became of the messages, or the verdicts as well,
-    /// for which every step is looked at.
+    /// How much the caller needs: nothing, the outcomes of the messages, or the verdicts as well.
+    /// Verdicts require observing every step.
     enum class Judges : std::uint8_t { no, outcomes, yes };
-    /// The next trial, which has not begun. Its deployment and its story stay until it is judged.
+    /// Starts to observe a trial that has not begun. The deployment and the scenario must stay
+    /// alive until the trial has been evaluated.
     virtual void watch(Deployment& deployment, const Scenario& scenario, const Plan& plan,
                        Judges judges) = 0;
-    /// Of the messages of the plan, so far.
+    /// How many of the plan's messages have been submitted so far.
     virtual std::uint64_t submitted() const = 0;
     virtual Judged judge(const Scenario& scenario, sim::Ending ending) = 0;
-    /// A cheaper form, with the verdicts and the rare paths. It has the outcomes only if a promise
-    /// is still owed, because a search then asks whether a user has lost something.
+    /// A cheaper form of `judge`, with the verdicts and the rare paths. It includes the outcomes
+    /// only if a promise is violated by something missing at the end. A search then needs to know
+    /// whether a user has lost a message.
     virtual Judged judge_promises(const Scenario& scenario, sim::Ending ending) {
         return judge(scenario, ending);
     }
 };
 
-/// A world and its referee as far as they are the same in all trials of a story.
+/// A world and its referee, set up as far as all trials of a story have in common. `load` adds what
+/// is specific to one trial.
 class PreparedTrial {
 public:
     virtual ~PreparedTrial() = default;
 
-    /// Once, before it runs. The plan must outlive it. Throws sim::PlanError.
+    /// Call it once, before the trial runs. The plan must outlive this object. Throws
+    /// sim::PlanError.
     virtual void load(const Plan& plan, std::uint64_t seed) = 0;
     virtual sim::World& world() = 0;
     virtual Referee& referee() = 0;
@@ -138,54 +146,56 @@ public:
 
 /// One value that `--set` can change.
 struct Setting {
-    std::string path;     ///< `worker.claim`
-    std::string usual;    ///< What it is in a story that does not write it: `abandoned_first`.
-    std::string allowed;  ///< `1 to 10000`, `a duration`, or all words.
+    std::string path;     ///< The path that `--set` takes, such as `worker.claim`.
+    std::string usual;    ///< The default value, such as `abandoned_first`.
+    std::string allowed;  ///< The allowed values: `1 to 10000`, `a duration`, or a list of words.
     std::string meaning;
-    /// Words for what real systems do by mistake. Nobody is advised to take one.
+    /// Values that model mistakes of real systems. They are never suggested as a fix.
     std::vector<std::string> mistakes;
-    /// How a system behaves that has no such thing: one without a unique key, or a republisher.
+    /// The value that turns the feature off, such as no unique key or no republisher.
     std::optional<std::string> without;
-    /// All that it can be, where it is a word and its system is not chat.
+    /// All allowed values, if the setting is an enumeration. Empty in the chat system.
     std::vector<std::string> words = {};
-    /// Only a choice is ever suggested as a fix. The others would change the question.
+    /// Only a `choice` is ever suggested as a fix. Changing the load or a promise's limit would
+    /// change what is tested.
     enum class Role : std::uint8_t { choice, load, limit_of_promise } role = Role::choice;
 };
 
-/// A named repair, such as an outbox.
+/// A design change that can be suggested as a fix, such as adding an outbox.
 struct Redesign {
-    std::vector<std::string> settings;  ///< As `--set` takes them, in this order.
-    std::string says;                   ///< `acknowledge last in billing`
-    /// It only waits longer for the end of an outage, so it is never called a fix.
+    std::vector<std::string> settings;  ///< Arguments for `--set`, to be applied in this order.
+    std::string says;                   ///< A description, such as `acknowledge last in billing`.
+    /// The change only waits longer for an outage to end, so it is never called a fix.
     bool only_retries_longer = false;
-    /// Repairs with the same text here differ only in strength, and only the first is shown.
+    /// Changes of the same family differ only in strength, and only the first is shown.
     std::string family = {};
-    /// The tables whose writes it skips on purpose, such as stale updates.
+    /// The tables in which the change skips some writes on purpose, such as stale updates.
     std::vector<std::string> guards = {};
-    /// It adds a branch that ends a message before its later steps.
+    /// The change adds a branch that finishes a message without running its later steps.
     bool drops_messages = false;
 };
 
-/// A step to which a story can pin a fault.
+/// A step of a pipeline's handler, to which a story can pin a fault.
 struct HandlerStep {
     std::string handler;
-    std::string step;  ///< `call card`
+    std::string step;  ///< For example `call card`.
     bool sends_request = false;
     bool can_fail = false;
 };
 std::string operation_of(const HandlerStep& step);
-/// The reverse. Both texts are empty for any other operation.
+/// The inverse of `operation_of`. For any other operation, `handler` and `step` are empty.
 HandlerStep handler_step_in(std::string_view operation);
 
 /// A handler, a step, a branch or a condition that some trial must reach.
 struct CoveragePoint {
-    std::string path;    ///< `handlers.pay.steps.0.on_error`
-    std::string missed;  ///< `on_error of 'work' in pay never ran`
-    /// The index of the point without which this one cannot be reached.
+    std::string path;  ///< Its place in the story: `handlers.pay.steps.0.on_error`.
+    /// The message if no trial reaches it: `on_error of 'work' in pay never ran`.
+    std::string missed;
+    /// The index of the coverage point that must be reached before this one.
     std::optional<std::size_t> follows = {};
-    /// Why nothing can reach it, if the design shows that.
+    /// Why this point is unreachable, if the design alone shows that.
     std::string mistake = {};
-    /// It lies behind two failures.
+    /// Reaching this point takes two failures.
     bool needs_two_faults = false;
 };
 
@@ -193,7 +203,7 @@ struct CoveragePoint {
 struct Capacity {
     std::uint64_t at_a_time = 1;
     Duration mean_work_time{};
-    std::string setting;  ///< What raises it: `workers`.
+    std::string setting;  ///< The setting that raises the capacity, such as `workers`.
 };
 
 /// A node of a system.
@@ -201,29 +211,30 @@ struct Member {
     std::string name;
     Role role = Role::nobody;
     const model::PartInfo* part = nullptr;
-    const model::OrderInfo* orders = nullptr;  ///< Null if it takes none.
+    const model::OrderInfo* orders = nullptr;  ///< Its admin commands. Null if it accepts none.
 };
 
-/// Actors that are alike, and of which a smaller trial can have fewer.
+/// A group of identical actors, whose number can be reduced when a failing trial is shrunk.
 struct ActorGroup {
-    std::string_view noun;  ///< `worker`
-    std::string name;       ///< Its nodes are this, a dash and a number from 1.
+    std::string_view noun;  ///< The kind of actor, such as `worker`.
+    std::string name;       ///< Prefix of the node names: `worker` for `worker-1`, `worker-2`.
     std::uint32_t count = 0;
-    /// The highest number that the messages of the plan need.
+    /// The highest actor number that the plan's messages refer to.
     std::uint32_t needed = 1;
     void (*resize)(Scenario& scenario, std::uint32_t count) = nullptr;
 };
 
-/// A setting whose value is one of some words.
+/// A setting whose value is one of a fixed list of words.
 struct WordSetting {
     std::string path;
     std::vector<std::string_view> words;
 };
 
-/// What became of one message, for the page of a trial.
+/// A summary of what happened to one message, shown on a trial's HTML page.
 struct MessageLife {
     std::string name;
-    std::string first_name;  ///< Differs if the same message got another id.
+    /// The message's original id. Differs from `name` if a retry got a new id.
+    std::string first_name;
     std::uint32_t key = 0;
     std::string content = {};
     std::string status = "none";
@@ -234,41 +245,44 @@ struct MessageLife {
     std::map<std::string, std::uint32_t> counts = {};  ///< `deliveries`, `executions`, …
 };
 
-/// A kind of system: there is one such object for each, as long as the program runs.
+/// Describes one kind of system, such as chat or jobs, and creates its trials. Each kind has one
+/// such object, which lives as long as the program.
 class SystemKind {
 public:
     virtual ~SystemKind() = default;
 
-    /// What a file calls it under `/system/kind`; nobody calls chat anything.
+    /// The value of `/system/kind` in a story. Chat stories can omit that key.
     virtual std::string_view name() const = 0;
-    /// What shows its trials again: `redeliver`, or the program that it is part of.
+    /// The program that replays this system's trials: `redeliver`, or the user's own program.
     virtual std::string program() const { return "redeliver"; }
 
-    /// One sentence for `list`.
+    /// A one-sentence description for the `list` command.
     virtual std::string summary() const = 0;
-    /// The files of its stories, in the order in which they are shown.
+    /// The system's built-in story files, in display order.
     virtual std::span<const EmbeddedFile> stories() const = 0;
-    /// The story that goes by its name, if there is one.
+    /// The default story, which has the system's name, if there is one.
     virtual std::optional<Scenario> story() const { return {}; }
 
-    /// The kinds of broker and store that it runs on.
+    /// The kinds of broker and database that the system uses.
     virtual std::span<const model::PartInfo* const> parts() const = 0;
-    /// Its own steps, and those of its parts.
+    /// The kinds of step of the system and of its parts.
     virtual const model::StepTable& steps() const = 0;
-    /// The steps of which the last ends the time in which random faults are placed.
+    /// The kinds of step that count as activity. Random faults are placed no later than the last
+    /// such step.
     virtual sim::KindMask activity() const { return sim::kinds_of<sim::Sent, model::WorkStarted>; }
-    /// Faults that neither the engine nor its parts have.
+    /// The system's own faults, beyond those of the engine and of its parts.
     virtual std::span<const FaultInfo> faults() const { return {}; }
-    /// What admin commands work on.
+    /// The stream, group and table that injected admin commands act on.
     virtual model::AdminTargets admin_targets() const { return {}; }
-    /// Whether a search tries admin commands when no fault is named.
+    /// Whether a search also tries admin commands when the user has not selected any faults.
     virtual bool survives_admin_commands() const { return false; }
 
-    /// Its nodes in the order of their numbers.
+    /// The system's nodes, in the order of their ids.
     virtual std::vector<Member> members(const Scenario& scenario) const = 0;
-    /// The selectors of all its parts.
+    /// The selectors of all its parts. A selector, such as `leader`, is a fault target that is
+    /// resolved to a node when the fault fires.
     virtual std::vector<std::string> selectors(const Scenario&) const { return {}; }
-    /// The operations that its actors can perform, by number.
+    /// The names of the operations that actors can perform, indexed by operation number.
     virtual std::vector<std::string> operations(const Scenario& scenario) const = 0;
     virtual Thresholds thresholds(const Scenario& scenario) const = 0;
     /// How long after its arrival a message may still have to wait before it is due.
@@ -277,106 +291,114 @@ public:
     /// How long a message must be held up for the design's own timers, such as an expiry, to fire.
     virtual Duration longest_timer() const { return {}; }
 
-    /// Reads or writes its settings.
+    /// Reads or writes the system's settings as JSON.
     virtual void fields(json::Fields& in, Scenario& scenario) const = 0;
-    /// What can be set of it, and stays as long as the program.
+    /// The settings that `--set` can change. The list lives as long as the program.
     virtual const std::vector<Setting>& settings(const Scenario& scenario) const = 0;
     virtual std::vector<WordSetting> word_settings(const Scenario& scenario) const;
-    /// Whether a dot in the path of a setting leads into an object. Otherwise it is part of a name.
+    /// Whether a dot in a setting's path separates nested JSON objects, or is part of the name.
     virtual bool nests_settings() const { return true; }
-    /// What `explain` tries for a broken promise, the best first. If there is no such list, it
-    /// tries other values of each setting.
+    /// The fixes that `explain` tries for a violated promise, best first. If this returns nothing,
+    /// `explain` tries other values of each setting.
     virtual std::optional<std::vector<Redesign>> redesigns(std::string_view /*promise*/) const {
         return {};
     }
     virtual std::vector<HandlerStep> handler_steps() const { return {}; }
     virtual std::span<const CoveragePoint> coverage_points() const { return {}; }
-    /// What the design allows, but its author has probably not meant. One sentence each.
+    /// Warnings about what the design allows but its author probably did not intend. Each is one
+    /// sentence.
     virtual std::vector<std::string> warnings() const { return {}; }
-    /// Whether the system adds this promise to those that the story's author has written.
+    /// Whether the system checks this promise on its own, in addition to those in the story.
     virtual bool is_implied(std::string_view /*promise*/) const { return false; }
-    /// The operations on rows that the messages of one session share, where they can race.
+    /// The operations that can race, because the messages of one session share their rows.
     virtual std::vector<std::string> shared_operations() const { return {}; }
     /// The keys that a story sets and that mean nothing to this system, such as `workload.flaky`.
     virtual std::vector<std::string> ignored_keys(const Scenario&) const { return {}; }
-    /// Nothing if the system has not declared it.
+    /// The capacity of the workers, or nothing if the system has not declared it.
     virtual std::optional<Capacity> capacity(const Scenario&) const { return {}; }
-    /// The members of the file that `init` writes. Empty if they are made from the settings.
+    /// The JSON members of the story that `init` writes. If empty, they are generated from the
+    /// settings.
     virtual std::string_view starter() const { return {}; }
-    /// Settings that make a story small enough to try every fault, in the order to apply them in.
+    /// `--set` arguments, in order, that make a story small enough to try every fault.
     virtual std::vector<std::string> smaller(const Scenario& scenario) const = 0;
     virtual std::vector<ActorGroup> actor_groups(const Scenario&, const Plan&) const { return {}; }
-    /// Why not every order of its steps can be tried. Nothing if they can.
+    /// Says why an exhaustive search of all step orders is not possible. Returns nothing if it is.
     virtual std::optional<std::string> why_not_exhaustive(const Scenario& scenario,
                                                           std::uint64_t seed) const;
 
-    /// The workload of a seed. Any of these can be left out of a plan.
+    /// Generates the workload for a seed. A plan may leave out any of these messages.
     virtual std::vector<Message> messages(const Scenario& scenario, std::uint64_t seed) const = 0;
-    /// How many there are at most.
+    /// An upper bound on the number of messages in a trial.
     virtual std::uint64_t message_count(const Scenario& scenario) const = 0;
-    /// The message that is meant by `run-6`, or by whatever else its steps are about.
+    /// Returns the number of the message that a step's subject, such as `run-6`, refers to.
     virtual std::optional<std::uint32_t> message_about(const Scenario& scenario,
                                                        std::string_view subject) const = 0;
-    /// By default, from the meanings of the steps.
+    /// Summarizes each message of a recorded trial. By default, it counts the steps by their
+    /// `model::Meaning`.
     virtual std::vector<MessageLife> lives(const Recording& recording) const;
     virtual std::unique_ptr<properties::StrainMeter> make_meter() const;
 
     virtual const std::vector<properties::PromiseInfo>& promises() const = 0;
-    /// The same with the limits that this story sets in their sentences.
+    /// Like `promises`, but the descriptions contain the limits that this story sets.
     virtual const std::vector<properties::PromiseInfo>& promises_in(const Scenario&) const {
         return promises();
     }
-    /// Those that must hold in a story that names none.
+    /// The promises that must hold if a story lists none.
     virtual const std::vector<std::string>& default_promises() const = 0;
     virtual std::span<const properties::RarePathInfo> rare_paths() const = 0;
-    /// The names that `expect.totals` may have.
+    /// The names that are valid in `expect.totals`.
     virtual std::vector<std::string> totals() const = 0;
-    /// The names that `expect.checks` may have. Empty if it evaluates no checks.
+    /// The names of totals that are valid in `expect.checks`. Empty if the system supports no
+    /// checks.
     virtual std::vector<std::string> check_totals() const { return {}; }
 
-    /// The scenario and the plan must outlive what it gives. Throws sim::PlanError.
+    /// Builds the system for one trial. The scenario and the plan must outlive the result. Throws
+    /// sim::PlanError.
     virtual std::unique_ptr<Deployment> deploy(const Scenario& scenario, const Plan& plan,
                                                std::uint64_t seed, sim::StackPool& stacks,
                                                sim::World::Budget budget) const = 0;
     virtual std::unique_ptr<Referee> make_referee() const = 0;
-    /// Null unless its trials can run in a sim::Arena: they change nothing outside themselves, and
-    /// what lies on their stacks needs no destructor but to free memory.
+    /// Returns null unless the system's trials can run in a sim::Arena. For that, a trial must
+    /// change nothing outside itself, and the destructors on its stacks must do nothing but free
+    /// memory.
     virtual std::unique_ptr<PreparedTrial> prepare(const Scenario&, sim::StackPool&) const {
         return nullptr;
     }
-    /// Whether its servers are set up alike for the faults of two plans.
+    /// Whether the faults of both plans need the same setup of the servers.
     virtual bool prepares_alike(const Plan&, const Plan&) const { return false; }
-    /// Whether several of its trials may run side by side. Code that is not ours may have statics.
+    /// Whether several trials may run in parallel threads. A user's code may not be thread-safe,
+    /// for example if it has static variables.
     virtual bool runs_in_threads() const { return true; }
 };
 
 /// The chat back end.
 const SystemKind& chat_system();
 
-/// Defined in scenarios/built_in. The first is the system of stories that name none.
+/// Defined in scenarios/built_in. The first one is the default, for stories without a `kind`.
 std::span<const SystemKind* const> built_in_systems();
 
-/// That of the scenario.
+/// Returns the system that the scenario runs on.
 inline const SystemKind& system_of(const Scenario& scenario) {
     return scenario.kind == nullptr ? *built_in_systems().front() : *scenario.kind;
 }
 
-/// Empty if the story's system has no promise of this name.
+/// Returns the one-sentence description of a promise. Empty if the story's system lacks it.
 std::string_view sentence_of(const Scenario& scenario, std::string_view promise);
 
-/// Whose system it is. A program with systems of its user shows only those.
+/// Who defined a system. A program that has user-defined systems lists only those.
 enum class Origin : std::uint8_t { built_in, user };
 
-/// Makes a system and its faults known. Call it before any trial runs.
+/// Registers a system and its faults. Call it before any trial runs.
 void add_system(const SystemKind& kind, Origin origin = Origin::user);
-/// Null if this program has none of this name.
+/// Returns the system with this name, or null if this program has none.
 const SystemKind* find_system(std::string_view name);
-/// The systems of the program's user.
+/// The systems that the user's program has registered.
 const std::vector<const SystemKind*>& user_systems();
-/// Those if there are any, and otherwise the built-in ones.
+/// The user's systems if there are any, or else the built-in ones.
 const std::vector<const SystemKind*>& listed_systems();
 
-/// Only an explicit `faults.until` cuts a fault short.
+/// Schedules the plan's faults in the world. Each lasts its full duration, unless the story sets
+/// `faults.until`, at which time everything is repaired.
 inline void arm(sim::World& world, const Scenario& scenario, const Plan& plan) {
     using enum sim::FaultInjector::Repair;
     world.injector().arm(plan.faults, sim::at(faults_until(scenario)),
