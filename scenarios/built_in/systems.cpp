@@ -1,4 +1,4 @@
-// The systems that the program comes with. A new one adds a line here.
+// The list of built-in systems. To add a system, add a line here.
 
 #include <array>
 

@@ -70,7 +70,8 @@ Checkout::Checkout() : database(*this, tables) {
 Checkout::~Checkout() = default;
 
 void Checkout::add_servers() {
-    // Reports need the same kinds of step, faults and rare paths for every value of a setting.
+    // Declare every server, even an unused one: reports need the same kinds of step, faults and
+    // rare paths whatever the settings are.
     for (const model::PartInfo* const part :
          {&rocketmq::rocketmq_part(), &kafka::kafka_part(), &model::scripted_redis_part()})
         own::declare_part(*this, *part);
@@ -160,7 +161,7 @@ Settings Checkout::read_settings() {
                           .mistakes = {"rocketmq", "kafka"}});
     all.has_refunds = setting("refunds", "false", {"true", "false"},
                               {.says = "whether each order is refunded 100 ms after it is placed",
-                               // Nor is a shop without refunds.
+                               // Dropping refunds is never suggested as a fix either.
                                .mistakes = {"true", "false"}}) == "true";
     all.transaction_time = setting("transaction_time", sim::fixed(10ms),
                                    {.says = "how long the order's database transaction stays open",

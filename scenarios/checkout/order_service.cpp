@@ -100,7 +100,8 @@ private:
 
     bool send_then_commit(const Event& event) {
         if (!publisher_->send(event)) return false;
-        return store(event) == TransactionState::commit;  // Nothing can take the event back.
+        // If the commit fails, the event is already published and cannot be recalled.
+        return store(event) == TransactionState::commit;
     }
 
     bool with_half_message(const Event& event) {
@@ -120,12 +121,13 @@ private:
         return is_stored;
     }
 
-    /// This also aborts the open transaction.
+    /// Initializes the producer's transactions, which also aborts an open Kafka transaction.
     void restart_transactions() {
         while (transactions_->init_transactions() != kafka::Error::none) System::sleep_for(1s);
     }
 
-    /// The local transaction. Its result is unknown if the reply to COMMIT does not arrive.
+    /// Runs the local database transaction. Returns `unknown` if the reply to COMMIT does not
+    /// arrive.
     TransactionState store(const Event& event) {
         const Operation& operation = event.operation;
         const std::string order = system_.name_of(event.order);
@@ -165,11 +167,11 @@ private:
     Checkout& system_;
     const std::string& method_ = system_.settings.method;
     DatabaseClient database_ = system_.database.client();
-    // The method needs at most one of these three.
+    // At most one of these three is set, depending on the setting `method`.
     std::optional<Publisher> publisher_;
     std::optional<rocketmq::Producer> half_messages_;
     std::optional<kafka::Producer> transactions_;
-    /// The payment for the current order is declined, so its transaction rolls back.
+    /// Set if the payment for the current order is declined. Its transaction then rolls back.
     bool is_declined_ = false;
 };
 

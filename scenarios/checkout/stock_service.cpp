@@ -16,7 +16,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// It never forgets a key, but it can claim to have one that was never added.
+/// A Bloom filter has no false negatives, but it can report a key that was never added.
 class BloomFilter {
 public:
     explicit BloomFilter(int bits) : bits_(static_cast<std::size_t>(bits)) {}
@@ -33,7 +33,8 @@ public:
 private:
     static constexpr std::uint64_t hashes = 3;
 
-    /// std::hash differs between standard libraries, and a trial must not.
+    /// Uses its own hash: std::hash differs between standard libraries, and trials must be
+    /// reproducible on all of them.
     std::size_t position(std::string_view key, std::uint64_t hash) const {
         for (const char each : key) {
             hash = (hash ^ static_cast<unsigned char>(each)) * 0x9e3779b97f4a7c15U;
@@ -56,7 +57,7 @@ struct RefundSkipped {
 
 enum class Result : std::uint8_t { applied, duplicate, failed };
 
-/// A statement that affects no row has met a duplicate.
+/// Classifies the reply to a statement. If it affected no row, the event is a duplicate.
 Result result_of(const Outcome<SqlAnswer>& answer) {
     if (!succeeded(answer)) return Result::failed;
     return answer->affected > 0 ? Result::applied : Result::duplicate;
@@ -101,7 +102,8 @@ private:
     static constexpr std::string_view insert_status =
         "INSERT INTO order_status VALUES ($1, $2, $3) ON CONFLICT DO NOTHING";
 
-    /// Ordinary work has no steps, because cases that users have saved have none.
+    /// Simulates the work, and returns false if it fails. An ordinary order only sleeps and records
+    /// no work steps, so that saved cases, which lack those steps, still replay.
     bool work_on(MessageId order) {
         if (!system_.is_ordinary(order) && !system_.declined.contains(order))
             return system_.work_or_fail(order, settings_.work_time);
@@ -125,7 +127,8 @@ private:
             system_.record(event.order, RefundSkipped{});
     }
 
-    /// If Redis does not answer, the database decides.
+    /// Whether the filter drops this key as a duplicate. If Redis does not reply, the event passes,
+    /// and the database has to detect duplicates.
     bool is_filtered(const std::string& key) {
         if (settings_.filter == "bloom") return bloom_.may_contain(key);
         if (settings_.filter == "setnx") {
@@ -213,7 +216,7 @@ private:
         }
     }
 
-    /// A crash forgets the keys that this thread has not stored yet.
+    /// Periodically stores new keys in the inbox. A crash loses the keys that are not yet stored.
     [[noreturn]] void flush_keys() {
         DatabaseClient database = system_.database.client();
         while (true) {

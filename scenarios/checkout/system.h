@@ -17,7 +17,8 @@ class Kafka;
 class RocketMq;
 }  // namespace redeliver
 
-/// The checkout system: one service stores an order, and must tell another one through a broker.
+/// The checkout system: the order service stores an order, and must notify the stock service
+/// through a broker.
 namespace redeliver::checkout {
 
 /// Something that happens to an order, and the table in which each service stores it.
@@ -35,7 +36,7 @@ inline Operation operation_named(std::string_view name) {
     return name == placed.name ? placed : refunded;
 }
 
-/// What a message says: `order-1` is `placed`.
+/// The content of a message, for example that `order-1` was `placed`.
 struct Event {
     MessageId order;
     Operation operation;
@@ -90,9 +91,10 @@ public:
     std::unique_ptr<Kafka> kafka;
     std::unique_ptr<Redis> redis;
 
-    /// The orders that customers have asked for. They do not ask again after a crash.
+    /// The orders that customers have submitted. An order is not submitted again after a crash.
     std::set<MessageId> requested;
-    /// The workload's poison. It fails in the order service, and not in the stock service.
+    /// The orders whose payment is declined. These are the workload's poison messages: they fail in
+    /// the order service, not in the stock service.
     std::set<MessageId> declined;
 
     const Counter checks = total("checks");
@@ -104,7 +106,8 @@ public:
         rare_path("early_event_retried", "a refund comes before its order, and is retried later");
 
 private:
-    /// The orders that have had an operation, according to each service.
+    /// For one operation, the orders that the order service has committed, and those that the stock
+    /// service has applied.
     struct Comparison {
         std::string operation;
         std::set<std::string> committed;
@@ -114,7 +117,7 @@ private:
     Settings read_settings();
     void add_servers();
     void add_promises();
-    /// Reads the tables only once, so call it only at the end of a trial.
+    /// The result is cached on the first call, so call this only at the end of a trial.
     const std::vector<Comparison>& comparisons();
 
     std::vector<Comparison> comparisons_;

@@ -54,7 +54,7 @@ About length_of(std::string_view says, Duration least, Duration most,
     return {.says = says, .least = least.count(), .most = most.count(), .timer = timer};
 }
 
-/// A duration that is never suggested as a fix.
+/// Describes a duration setting that is part of the situation, and is never suggested as a fix.
 About given(std::string_view says, Duration least, About::Role role = About::Role::load) {
     About about = length_of(says, least, 24h);
     about.role = role;
@@ -63,8 +63,9 @@ About given(std::string_view says, Duration least, About::Role role = About::Rol
 
 }  // namespace
 
-/// One trial. Its members survive crashes, as the shop's own database would. It is also a Part, so
-/// that a trial waits for the tasks and the page shows the timing wheel.
+/// One trial of the delayed-task system. Its members survive crashes, as the shop's own database
+/// would. The class is also a model::Part, so that a trial waits for pending tasks and the HTML
+/// page shows the timing wheel.
 class Delays final : public System, private model::Part, private sim::StepSink {
 public:
     static constexpr std::string_view summary =
@@ -77,7 +78,8 @@ public:
     Delays();
 
 private:
-    /// The `session` of a message chooses one of these, in this order.
+    /// What a task is for. A message's `session` selects it: 1 is `unpaid_order`, 2 is `reminder`,
+    /// and so on in a cycle.
     enum class Use : std::uint8_t { unpaid_order, reminder, paid_order };
     struct Entry {
         Task task;
@@ -193,7 +195,7 @@ bool Delays::run_task(MessageId id) {
     const bool was_done = std::exchange(entry.is_done, true);
     if (!was_done) --undone_;
     if (was_done && settings_.deduplicates) return true;
-    // A delayed message cannot be taken back, so the task must look whether the order is paid.
+    // A delayed message cannot be cancelled, so the task must check whether the order is paid.
     (entry.use == Use::reminder ? reminded_ : entry.is_paid ? already_paid_ : cancelled_).add();
     const auto late =
         std::chrono::floor<std::chrono::milliseconds>(world().now() - instant_of(entry.task.due));

@@ -68,7 +68,8 @@ public:
     /// The body of the reconciler, for a mechanism with two stores.
     virtual void reconcile() {}
 
-    /// For state that no broker or database shows. See model::Part.
+    /// Adds tables that show the mechanism's in-memory state, such as the timing wheel. See
+    /// model::Part.
     virtual void tables(std::vector<model::Table>& /*all*/) const {}
     virtual std::uint64_t changes() const { return 0; }
 };

@@ -64,7 +64,9 @@ void sleep_until_next_poll(Duration period) {
     System::sleep_for(period - (System::now() - sim::wall_start) % period);
 }
 
-/// A broker delivers by its own clock and precision, so a message carries its due time.
+/// Runs a task that a broker has delivered. Brokers use their own clock and precision, so a task
+/// can arrive early. The body holds the due time, and with `check_due_time` the worker waits for
+/// it.
 bool run_message(const Application& app, MessageId task, const std::string& body) {
     app.system.decided("check_due_time", task);
     const Duration left = WallTime{Duration{std::stoll(body)}} - System::now();
@@ -183,7 +185,7 @@ public:
 
     void work() override { work_with(app_.run); }
 
-    /// A leased task leaves the set when `run` returns true.
+    /// Polls for due tasks forever. A task claimed by lease is removed when `run` returns true.
     void work_with(const std::function<bool(MessageId)>& run) {
         RedisClient client = redis_.client();
         while (true)
@@ -373,7 +375,8 @@ private:
         place<Placed>(memory.wheel, {task, time});
     }
 
-    /// The thread that drives the wheel. A new task is never due within its longest sleep.
+    /// The thread that drives the wheel. It sleeps for at most 1 s, the shortest allowed delay, so
+    /// that it does not oversleep a task that is added meanwhile.
     void turn(TimingWheel& wheel) {
         while (true) {
             catch_up(wheel);
@@ -400,7 +403,7 @@ private:
         });
     }
 
-    /// `30: task-2, 47: task-1 task-3`
+    /// Lists the occupied slots of a level and their tasks: `30: task-2, 47: task-1 task-3`.
     std::string contents_of(const TimingWheel::Level& level) const {
         std::string text;
         for (std::size_t slot = 0; slot < level.slots.size(); ++slot) {
@@ -421,7 +424,8 @@ private:
 }  // namespace
 
 std::unique_ptr<Mechanism> make_mechanism(const Application& application) {
-    // Reports need the same kinds of step and faults for every value of a setting.
+    // Declare every server, even an unused one: reports need the same kinds of step and faults
+    // whatever the settings are.
     for (const model::PartInfo* const part :
          {&rocketmq::rocketmq_part(), &rabbitmq::rabbitmq_part(), &model::scripted_redis_part(),
           &model::postgres_part()})

@@ -30,13 +30,13 @@ std::vector<TimingWheel::Timer> TimingWheel::advance(Duration now) {
     std::vector<Timer> expired;
     for (Level& level : levels_) {
         const std::int64_t current = now_ / level.tick;
-        // After a long pause, one turn has visited every slot.
+        // After a long pause, stop after one full turn, which already visits every slot.
         const std::int64_t last = std::min(now / level.tick, current + slots_);
         for (std::int64_t ticks = current + 1; ticks <= last; ++ticks)
             for (const Timer& timer : std::exchange(level.slots[slot_of(ticks)], {}))
                 expired.push_back(timer);
     }
-    // If the clock is set back, the wheel waits for it.
+    // If the clock is set back, the wheel stands still until the clock has caught up.
     now_ = std::max(now_, now);
     return expired;
 }

@@ -30,8 +30,9 @@ public:
     /// Needs a positive tick and at least two slots.
     TimingWheel(sim::Duration tick, std::size_t slots, sim::Duration now);
 
-    /// Takes one step for each level. Returns nothing, and does not keep the timer, if it is due
-    /// before the current tick ends. A timer that is not a multiple of the tick thus fires early.
+    /// Adds a timer and returns its slot, in time proportional to the number of levels. If the
+    /// timer is due before the current tick ends, it is not stored, and nothing is returned. So a
+    /// timer whose due time is not a multiple of the tick fires early.
     std::optional<Place> add(const Timer& timer);
     /// Empties the slots that have begun by now. Pass their timers to `add` again: each of them
     /// either moves to a lower level or is due.

@@ -1,4 +1,5 @@
-// The same four calls in the words of each broker: send, take, acknowledge and give back.
+// An adapter for each of the six brokers. Each implements four calls: send, take, acknowledge and
+// give back.
 
 #include <algorithm>
 #include <chrono>
@@ -34,7 +35,7 @@ std::optional<Message> next_of(std::deque<Message>& batch, const Fetch& fetch) {
     return first;
 }
 
-/// A job that fails stays pending, until a worker claims it.
+/// Redis Streams: a job that fails stays pending until a worker claims it.
 class OnRedis final : public Broker {
 public:
     OnRedis(System& system, const Settings& settings)
@@ -78,7 +79,7 @@ private:
     Group group_{"jobs"};
 };
 
-/// A job that fails is read again, and so are those after it in its partition.
+/// Kafka: a job that fails is read again, and so are those after it in its partition.
 class OnKafka final : public Broker {
 public:
     OnKafka(System& system, const Settings& settings)
@@ -130,7 +131,7 @@ private:
     Kafka kafka_;
 };
 
-/// A job that fails gets a basic.nack.
+/// RabbitMQ: a job that fails gets a basic.nack.
 class OnRabbitMq final : public Broker {
 public:
     OnRabbitMq(System& system, const Settings& settings)
@@ -147,7 +148,7 @@ public:
     }
 
     Take consumer(const std::string&) override {
-        // Only the first start is late.
+        // Delay the worker until `bind_after` into the trial. A later restart does not wait again.
         if (const Duration left = sim::wall_start + settings_.bind_after - System::now(); left > 0s)
             System::sleep_for(left);
         return [this, channel = subscribe()]() mutable -> std::optional<Delivery> {
@@ -208,7 +209,7 @@ private:
     RabbitMq rabbit_;
 };
 
-/// A job that fails stays in flight, until its visibility timeout ends.
+/// SQS: a job that fails stays in flight until its visibility timeout ends.
 class OnSqs final : public Broker {
 public:
     OnSqs(System& system, const Settings& settings)
@@ -232,7 +233,8 @@ public:
                 message->message, [&client, message] { return client.delete_message(*message); },
                 [this, &client, &batch, message] {
                     if (settings_.releases) client.change_visibility(*message, 0s);
-                    // The rest of its group must not overtake it.
+                    // In a FIFO queue, drop the fetched jobs of the same message group, so that
+                    // they cannot overtake the failed job.
                     if (!settings_.is_fifo) return;
                     std::erase_if(batch,
                                   [&](const auto& each) { return each.body == message->body; });
@@ -259,7 +261,8 @@ private:
     Sqs sqs_;
 };
 
-/// A job that fails is sent back for a delayed retry. An orderly listener suspends its queue.
+/// RocketMQ: a job that fails is sent back for a delayed retry. An orderly listener suspends its
+/// queue instead.
 class OnRocketMq final : public Broker {
 public:
     OnRocketMq(System& system, const Settings& settings)
@@ -304,7 +307,7 @@ private:
     RocketMq rocket_;
 };
 
-/// A job that fails gets a negative acknowledgement.
+/// Pulsar: a job that fails gets a negative acknowledgement.
 class OnPulsar final : public Broker {
 public:
     OnPulsar(System& system, const Settings& settings)
@@ -374,7 +377,8 @@ private:
 }  // namespace
 
 std::unique_ptr<Broker> make_broker(System& system, const Settings& settings) {
-    // Reports need the same kinds of step, faults and rare paths for every value of a setting.
+    // Declare every broker, even an unused one: reports need the same kinds of step, faults and
+    // rare paths whatever the settings are.
     for (const model::PartInfo* const part :
          {&model::redis_part(), &kafka::kafka_part(), &rabbitmq::rabbitmq_part(), &sqs::sqs_part(),
           &rocketmq::rocketmq_part(), &pulsar::pulsar_part()})

@@ -27,16 +27,16 @@ struct Done {
     static constexpr std::string_view noun = "result";
 };
 
-/// More than RabbitMQ's default limit allows.
+/// The limit of the promise `attempts_are_bounded`. It is above RabbitMQ's default delivery limit.
 constexpr std::uint32_t most_attempts = 25;
-/// Without a limit in the settings, a job that gets this many is retried without end.
+/// A job with this many attempts counts as retried forever, unless a setting has a higher limit.
 constexpr int endless_attempts = 30;
 
 About length_of(std::string_view says, std::int64_t least) {
     return {.says = says, .least = least, .timer = About::Timer::no};
 }
 
-/// The same for a duration that describes the situation, and is never suggested as a fix.
+/// Describes a duration setting that is part of the situation, and is never suggested as a fix.
 About given(std::string_view says) {
     return {.says = says, .least = 0, .timer = About::Timer::no, .role = About::Role::load};
 }

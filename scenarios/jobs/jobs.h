@@ -14,7 +14,7 @@
 #include "scenarios/story/embedded.h"
 #include "scenarios/story/system_kind.h"
 
-/// The job system: one worker that runs on any of six brokers.
+/// The job system: the same worker code, running on any of six brokers.
 namespace redeliver::jobs {
 
 /// A job that a worker has been given.
@@ -28,18 +28,20 @@ struct Delivery {
     std::function<void()> dead_letter = {};
 };
 
-/// All that the sender and the worker know of their broker. Each actor makes its own client.
+/// The interface through which the sender and the workers use a broker. Each actor creates its own
+/// client.
 class Broker {
 public:
     /// Returns false if the job must be sent again.
     using Send = std::function<bool(const Arrival&)>;
-    /// Blocks for a while, and may return nothing.
+    /// Waits a limited time for a job. Returns nothing if none has arrived.
     using Take = std::function<std::optional<Delivery>()>;
 
     virtual ~Broker() = default;
     virtual Send sender() = 0;
     virtual Take consumer(const std::string& name) = 0;
-    /// The longest timer of the broker or its client that no setting of the system announces.
+    /// The longest timer of the broker or its client that the system's settings do not already
+    /// cover. A trial with a backlog must be allowed to make no progress for this long.
     virtual Duration longest_wait() const { return {}; }
 };
 

@@ -17,14 +17,14 @@ namespace redeliver::scenarios {
 
 using model::RedisService;
 
-/// One trial of code that is not ours: a Redis on a node of its own, called `redis`, whatever
-/// actors and faults are added, and one promise that judges what came of it.
+/// One trial of a user's own code. It has a Redis on a node called `redis`, the actors and faults
+/// that you add, and one promise that checks the result.
 ///
-/// For trying one's own workers without the chat back end around them; everything in it can be had
-/// from `world()` as well.
+/// Use it to test your own workers without the rest of the chat system. It is only a convenience:
+/// everything it offers is also available through `world()`.
 class OwnWorld {
 public:
-    /// Every draw of the trial hangs on the seed.
+    /// The seed determines every random choice of the trial.
     explicit OwnWorld(std::uint64_t seed);
     OwnWorld(const OwnWorld&) = delete;
     OwnWorld& operator=(const OwnWorld&) = delete;
@@ -32,18 +32,19 @@ public:
     sim::World& world() { return world_; }
     model::RedisService& redis() { return redis_; }
 
-    /// A node that runs `body`, from the beginning and anew after every crash. Whatever `body`
-    /// refers to must outlive the trial. Names must differ.
+    /// Adds a node that runs `body` at the start, and again after every crash. Everything that
+    /// `body` refers to must outlive the trial. Names must be unique.
     void add_actor(std::string name, sim::Body body);
     /// A node called `publisher` that adds `run-1` to `run-<runs>` to the stream, one every
     /// `interval`.
     void add_publisher(std::uint32_t runs, sim::Duration interval);
-    /// An instant before `end`, drawn anew for each `occurrence`.
+    /// Returns a random time before `end`. Each `occurrence` gives an independent sample.
     sim::Instant draw_instant(sim::Duration end, std::uint32_t occurrence = 0) const;
     void add_fault(sim::Fault fault) { faults_.push_back(std::move(fault)); }
 
-    /// Runs until `lasts` is over and judges. Faults strike in the first half only; what they broke
-    /// is repaired then. Call once. Throws sim::PlanError for a fault that names no node.
+    /// Runs the trial for `lasts` and returns the promise's verdict. Faults fire only in the first
+    /// half, and everything is repaired when that half ends. Call it once. Throws sim::PlanError if
+    /// a fault names an unknown node.
     properties::Verdict judge(std::unique_ptr<properties::Property> promise, sim::Duration lasts);
 
 private:
@@ -53,12 +54,10 @@ private:
     sim::FaultPlan faults_;
 };
 
-/// The run that an entry of the stream names: what an actor reads in its `runId`. None when it
-/// names none.
+/// Returns the run in the field `runId` of a stream entry, or `Subject::none` if it names no run.
 sim::Subject run_in(const BrokerClient::Entry& entry);
 
-/// A kind of step of one's own, which says no more than that it happened. There is room for a
-/// dozen.
+/// A user-defined kind of step, without a payload. There is room for a dozen such kinds.
 template <sim::StepKind number>
 struct OwnStep {
     static constexpr sim::StepKind kind = model::last_kind + 1 + number;
@@ -71,11 +70,11 @@ struct Violation {
     properties::Verdict verdict;
 };
 
-/// `seed 5, step 53: run-3 was never answered`
+/// Formats a violation: `seed 5, step 53: run-3 was never answered`.
 std::string text(const Violation& violation);
 
-/// Tries the seeds from 1 to `seeds`: `trial(seed, rest...)` gives a verdict. Nothing when none is
-/// a violation.
+/// Calls `trial(seed, rest...)`, which returns a verdict, for the seeds from 1 to `seeds`. Returns
+/// the first violation, or nothing if there is none.
 template <class Trial, class... Rest>
 std::optional<Violation> first_violation(std::uint64_t seeds, Trial trial, const Rest&... rest) {
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {

@@ -27,7 +27,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// A row of `profiles` is committed.
+/// The event that a row of `profiles` is committed.
 struct Written {
     static constexpr std::string_view noun = "write";
 };
@@ -95,7 +95,8 @@ public:
         wait_for(work_time_.longest() + first_work_time_.longest());
         has_capacity(is_sharded_ ? std::min(workers_, shards_) : workers_, work_time_.mean(),
                      "workers");
-        limits_attempts_to(30);  // It has no limit: a failing update is tried for ever.
+        // The workers have no retry limit: they retry a failing update forever.
+        limits_attempts_to(30);
 
         counts_as<Written>("profiles");
         in_sent_order<Written>();
@@ -117,7 +118,7 @@ private:
             const Fields fields = {{"update", name_of(update->id)},
                                    {"user", user},
                                    {"version", std::to_string(version->second)}};
-            // The next update waits, or it could overtake this one.
+            // Retry before sending the next update, which could otherwise overtake this one.
             while (true) {
                 const auto id = redis.add(stream, fields);
                 if (id.arrived() && !id->empty()) break;
@@ -143,8 +144,9 @@ private:
         }
     }
 
-    /// An update stays at the head of its stream until it is written. So a new owner starts where
-    /// the old one stopped, and an old owner that reads on takes nothing away from the new one.
+    /// A worker that serves the shards it has leased. An update stays at the head of its stream
+    /// until it is written. So a new owner starts where the old one stopped, and an old owner that
+    /// keeps reading takes no update away from the new one.
     void run_shard_owner(int number) {
         RedisClient redis = redis_.client();
         DatabaseClient database = database_.client();
@@ -193,7 +195,8 @@ private:
         held.given_up_until[lease.shard] = now() + lease_;
     }
 
-    /// Each shard has a home worker. Another worker holds the shard only while that one is silent.
+    /// Acquires and renews leases. Each shard has a home worker, and another worker takes the shard
+    /// only while the home worker's heartbeat is missing.
     void keep_leases(int number, Holdings& held) {
         RedisClient redis = redis_.client();
         const auto heartbeat_of = [](int worker) { return fmt::format("alive:worker-{}", worker); };
@@ -226,7 +229,8 @@ private:
         }
     }
 
-    /// From now on, the database refuses every lower token for this shard.
+    /// Registers the lease's fencing token. The database then rejects every lower token for this
+    /// shard.
     static Result announce(DatabaseClient& database, const Lease& lease, const Entry& head) {
         auto answer =
             database.query("INSERT INTO fences VALUES ($1, $2, $3) ON CONFLICT DO NOTHING",
@@ -278,7 +282,7 @@ private:
     bool work_on(MessageId update) {
         if (working_ > 0) in_parallel_.add();
         ++working_;
-        // A crash unwinds the stack.
+        // A scope guard decrements the counter, because a simulated crash unwinds the stack.
         const std::unique_ptr<int, void (*)(int*)> leave(&working_, [](int* count) { --*count; });
         const bool is_slow = first_work_time_.longest() > 0s && name_of(update) == "update-1";
         return work_or_fail(update, is_slow ? first_work_time_ : work_time_);
@@ -288,7 +292,8 @@ private:
         return message_named(entry.about()).value_or(MessageId::none);
     }
 
-    /// Looks at the committed rows, not at what a worker believes it has written.
+    /// Describes a profile whose version has decreased since the last call, if there is one. It
+    /// reads the committed rows, not what a worker believes it has written.
     std::optional<std::string> profile_that_went_back() {
         std::optional<std::string> found;
         for (const auto& row : database_.committed("profiles").rows) {
@@ -344,10 +349,10 @@ private:
         *this,
         "CREATE TABLE profiles (user_id text PRIMARY KEY, last_update text, version bigint);"
         "CREATE TABLE fences (shard bigint PRIMARY KEY, token bigint, since text)"};
-    /// The gateway numbers the updates. Like a file, this survives its crashes.
+    /// The version that the gateway has given each update. Like a file, this survives its crashes.
     std::map<MessageId, std::size_t> versions_;
 
-    // Only the promises and the counters use these. No actor decides anything by them.
+    // Only the promises and the counters read these two. They do not affect what any actor does.
     std::map<std::string, Profile> profiles_;
     int working_ = 0;
     Counter in_parallel_ =

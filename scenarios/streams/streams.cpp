@@ -29,7 +29,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// `read_settings` says what each one means.
+/// See `read_settings` for what each setting means.
 struct Settings {
     std::string queue;
     int workers = 0;
@@ -90,7 +90,7 @@ std::int64_t unix_time() {
     return std::chrono::floor<Unit>(System::now().time_since_epoch()).count();
 }
 
-/// An attempt that is `due` at a Unix time in milliseconds.
+/// Builds a stream entry for one attempt at a message. `due` is a Unix time in milliseconds.
 Fields entry_for(std::string_view message, std::string_view key, int attempt = 1,
                  std::int64_t due = 0) {
     return {{"message", std::string(message)},
@@ -328,7 +328,9 @@ private:
         return claimed;
     }
 
-    /// Feeds `claims_are_exclusive`. Redis applied both claims after the earlier one was sent.
+    /// Records a claim for the promise `claims_are_exclusive`. Redis applied this claim and the
+    /// previous one between the earlier send time and now, so `gap` is an upper bound on the time
+    /// between them.
     void note_claim(const Group& from, const Entry& entry, Duration sent) {
         if (entry.fields.empty()) return;
         const auto [last, is_first] = claims_sent_.try_emplace(from.stream + entry.id, sent);
@@ -421,7 +423,8 @@ Settings Streams::read_settings() {
                      .most = Duration{1h}.count(),
                      .timer = About::Timer::no};
     };
-    // A choice between a correct value, which is the default, and a mistake.
+    // Declares a setting with a correct default and one mistake. Returns true if the mistake is
+    // set.
     const auto mistake = [this](std::string_view name, std::string_view correct, const char* wrong,
                                 std::string_view says) {
         return setting(name, correct, {correct, wrong}, {.says = says, .mistakes = {wrong}}) ==
