@@ -8,7 +8,8 @@ namespace redeliver::explore {
 
 namespace {
 
-/// Runs the trial without each of its faults, for as long as a brief explanation may take.
+/// Reruns the trial without each fault in turn, to see which faults the violation needs. Stops when
+/// it has used the events of the `brief` budget.
 std::vector<scenarios::FaultNeed> fault_needs(scenarios::TrialRunner& runner,
                                               const scenarios::Case& whole,
                                               const scenarios::PromiseVerdict& broken) {
@@ -70,7 +71,7 @@ Diagnosis Investigator::diagnose(const scenarios::Scenario& story,
 
     scenarios::Patience patience = brief;
     patience.events = std::min(brief.events, left_.events);
-    // So that shrinking leaves some of the time for the causes.
+    // Shrinking gets a third of the time, so that some is left to find the causes.
     if (left_.time) patience.time = *left_.time / 3;
     spend(story, [&](scenarios::TrialRunner& runner) {
         found.explained = explain_briefly(runner, make_case(story, trial.plan, seed, trial.result),

@@ -19,16 +19,17 @@ struct RecordedTrial {
 
 /// Everything that is known about the unexpected results of one seed.
 struct Diagnosis {
-    std::vector<scenarios::SurpriseReport> surprises;  ///< At least one.
-    std::optional<RecordedTrial> trial = {};           ///< Absent if no single seed shows them.
-    std::optional<ExplainedCase> explained = {};       ///< Of the first surprise.
-    /// Which faults of `trial` the first surprise needs. Those in `explained` are of the shrunk
-    /// trial, which numbers them differently.
+    std::vector<scenarios::SurpriseReport> surprises;  ///< Never empty.
+    /// Absent if the surprises belong to no seed.
+    std::optional<RecordedTrial> trial = {};
+    std::optional<ExplainedCase> explained = {};  ///< Explains the first surprise.
+    /// Which faults of `trial` are needed to cause the first surprise. The faults in `explained`
+    /// belong to the shrunk trial, which numbers them differently.
     std::vector<scenarios::FaultNeed> faults = {};
 };
 
-/// A story's surprises, grouped by seed. Those that no single seed shows come last. If a promise
-/// broke that the system added, the broken promises that the user wrote come first.
+/// Groups a story's surprises (unexpected results) by seed. Surprises without a seed come last. If
+/// a promise that the system added implicitly is broken, the user's own broken promises go first.
 std::vector<std::vector<scenarios::SurpriseReport>> surprises_by_seed(
     const scenarios::Scenario& story, const scenarios::StoryResult& result);
 
@@ -44,12 +45,12 @@ public:
 
     RecordedTrial record(const scenarios::Scenario& story, std::uint64_t seed);
 
-    /// Explains the first surprise only if `explains` is set, it is a broken promise, and some of
-    /// the budget is left.
+    /// Records the trial of the first surprise. Also explains that surprise if it is a broken
+    /// promise, `explains` is set, and some budget is left.
     Diagnosis diagnose(const scenarios::Scenario& story,
                        std::vector<scenarios::SurpriseReport> surprises, bool explains);
 
-    /// Runs further trials at the cost of the budget. A time limit or `Watch` may end them early.
+    /// Calls `work` and charges its trials to the budget. A time limit or `Watch` may interrupt it.
     void spend(const scenarios::Scenario& story,
                const std::function<void(scenarios::TrialRunner&)>& work);
 

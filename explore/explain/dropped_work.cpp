@@ -17,15 +17,16 @@ using properties::Holds;
 
 constexpr std::uint32_t most_messages_in_turn = 3;
 
-/// Timing can make one trial skip a stale write, but a change that drops work does so in every
-/// trial that counts. A design with a race has few such trials, so many seeds may be needed.
+/// A change counts as dropping work only if it does so in this many trials, because timing alone
+/// can make one trial skip a stale write. Trials that break the promise do not count, so a design
+/// with a race may need many seeds.
 constexpr std::size_t trials_that_must_agree = 3;
 constexpr std::uint64_t most_seeds_in_turn = 20;
 
 /// A design that never settles must not hold up the search.
 constexpr std::uint64_t most_events_in_turn = 200'000;
 
-/// How many effects a message has, by noun.
+/// How many effects a message has of each kind, keyed by Effect::noun.
 using Counts = std::map<std::string, std::size_t>;
 
 Counts effects_of(const TrialResult& result, std::uint32_t number) {
@@ -57,7 +58,8 @@ TrialResult run_in_turn(TrialRunner& runner, Scenario story, const InTurn& load)
     return runner.run(story, plan, load.seed, Level::everything);
 }
 
-/// A write that breaks any promise may be skipped, also if that is not the explained one.
+/// Whether the change repairs any promise, not only the explained one. A write that breaks a
+/// promise may be skipped, so such a trial does not show dropped work.
 bool repairs_a_promise(const TrialResult& before, const TrialResult& after) {
     return std::ranges::any_of(before.verdicts, [&](const PromiseVerdict& each) {
         return each.verdict.holds == Holds::violated &&
@@ -67,8 +69,10 @@ bool repairs_a_promise(const TrialResult& before, const TrialResult& after) {
     });
 }
 
-/// An effect may go because it was a repeat, a step of an error path, or the loser of a race
-/// between the handlers of one message. It then also goes if the message has a session of its own.
+/// Describes the first effect that a message has in `before` but not in `after`, or returns "".
+/// An effect may rightly disappear: it was a repeat, a step of an error path, or lost a race
+/// between the handlers of one message. Such an effect also disappears when the message has a
+/// session of its own, and is then ignored, unless the message has no effect left.
 std::string first_loss(TrialRunner& runner, const Scenario& changed, InTurn load,
                        const TrialResult& before, const TrialResult& after) {
     load.sessions = InTurn::Sessions::separate;
@@ -97,7 +101,7 @@ std::string work_dropped_by(TrialRunner& runner, const Scenario& story, const st
         return run_in_turn(runner, design, {}).end.time_since_epoch();
     };
     const Duration gap = 2 * std::max(time_alone(story), time_alone(changed)) + 1s;
-    // With fewer messages, a design that runs out of stock still has enough.
+    // If no trial is conclusive, retry with fewer messages: the design may have run out of stock.
     for (std::uint32_t messages = most_messages_in_turn; messages > 0; --messages) {
         std::size_t losses = 0;
         for (std::uint64_t seed = 1; seed <= most_seeds_in_turn; ++seed) {

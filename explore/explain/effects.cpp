@@ -19,7 +19,7 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// Messages of all trials together, of a whole story: a second or two.
+/// The budget for comparing a whole story, in messages over all seeds. Takes a second or two.
 constexpr std::uint64_t messages_to_spare = 2'500;
 constexpr std::uint64_t most_compared = 200;
 
@@ -37,7 +37,8 @@ const json::Value* value_at(const json::Value& story, std::string path) {
     return found != nullptr ? found : json::resolve(story, "/" + path);
 }
 
-/// What says how a story is tried and judged, and what names something, is no part of how it goes.
+/// Whether a setting is worth comparing. Names, and settings that only say how the story is tested
+/// and checked, are not.
 bool is_about_the_trial(std::string_view path) {
     return !path.ends_with(".name") &&
            std::ranges::none_of(
@@ -54,20 +55,20 @@ bool is_about_unused_generator(const Scenario& story, std::string_view path) {
     return path == "workload.runs" || path == "workload.span" || path == "workload.sessions";
 }
 
-/// Compares trials of a story with those of the story with one value as usual.
+/// Compares the trials of a story with those of a copy in which one setting has its default.
 class Comparison {
 public:
     Comparison(const Scenario& story, std::uint64_t first_seed, std::uint64_t seeds)
         : story_(story), first_seed_(first_seed), seeds_(std::min(seeds, most_compared)) {}
 
     std::uint64_t seeds() const { return seeds_; }
-    /// Of one trial, if it can be run.
+    /// Whether applying `usual_setting` changes the trial of any seed.
     bool differs(const std::string& usual_setting) {
         Scenario usual = story_;
         apply_setting(usual, usual_setting);
         for (std::uint64_t seed = first_seed_; seed < first_seed_ + seeds_; ++seed) {
             const Gone own = own_trial(seed);
-            // What goes on for longer has gone otherwise, however it ends.
+            // A trial with more events than the original already differs, so stop it there.
             const CappedTrials capped(runner_, own.events + 1);
             if (run(usual, seed).fingerprint != own.fingerprint) return true;
         }
@@ -127,7 +128,7 @@ std::vector<std::string> settings_without_effect(const Scenario& story, const Sc
             if (in_all.seeds() > 0 && !in_all.differs(setting_to(*before)))
                 without.push_back(setting_to(*now));
         } catch (const BadInput&) {
-            continue;  // The usual value does not go with the others.
+            continue;  // The default value conflicts with the story's other settings.
         } catch (const sim::PlanError&) {
             continue;
         }

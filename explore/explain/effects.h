@@ -8,10 +8,10 @@
 
 namespace redeliver::scenarios {
 
-/// Settings that a story has otherwise than usual and that make no difference to it, as `--set`
-/// takes them: every one of these seeds went the same with the usual value. `beginning` is a short
-/// part of the story, in which most differences show; nothing is said of settings for which the
-/// whole would take too long.
+/// Finds the story's non-default settings that have no effect: every compared seed gives the same
+/// trial with the default value. Returns them in the syntax of `--set`.
+/// `beginning` is a short part of the story. It is compared first, because most differences show
+/// there. No setting is reported if the whole story is too large to compare.
 std::vector<std::string> settings_without_effect(const Scenario& story, const Scenario& beginning,
                                                  std::uint64_t first_seed, std::uint64_t seeds);
 

@@ -27,35 +27,36 @@ using properties::Holds;
 
 constexpr int most_doublings = 6;
 
-/// More than anybody reads.
+/// The maximum number of fixes to suggest. Nobody reads more.
 constexpr std::size_t most_ways_out = 4;
 
-/// Of an amount that just helps the case, in percent: crashes and queues take their time as well.
+/// Safety margins, in percent of the amount that just fixes the case. The whole story may need
+/// more, because restarts and queueing also take time.
 constexpr std::array margins = {100, 125, 200, 400};
 
-/// To two digits, so that a bisection ends and what it finds can be read.
+/// Rounds to two significant digits, so that a bisection ends early and gives a readable value.
 std::int64_t rounded(std::int64_t amount) {
     std::int64_t power = 1;
     while (amount / power >= 100) power *= 10;
     return (amount + power / 2) / power * power;
 }
 
-/// How a variation keeps the promise.
+/// What else happens in the case when a change keeps the promise.
 struct Kept {
     Variation::Faults faults;
     std::vector<std::string> also_breaks;
     std::size_t violations_left = 0;
 };
 
-/// Of amounts, how long somebody waits comes before how much there is of something.
+/// The sort key of candidate fixes. Among amounts, durations come before counts.
 auto distance(const Variation& variation) {
     const bool is_count = variation.origin == Variation::Origin::amount &&
                           !json::parse_duration(variation.was).has_value();
     return std::tuple(variation.origin, is_count, variation.faults);
 }
 
-/// How long a read waits for entries decides who is the first to see an abandoned one, and an
-/// interval only when somebody looks.
+/// Whether changing this setting could only help by luck. The blocking time of a read decides which
+/// worker sees an abandoned entry first, and an interval only decides when a check runs.
 bool helps_only_by_luck(const Knob& knob) {
     return knob.path == "worker.block" || knob.path.ends_with(".interval");
 }
@@ -64,7 +65,8 @@ std::string path_in(const Variation& variation) {
     return variation.setting.substr(0, variation.setting.find('='));
 }
 
-/// All values of an amount count as one change, and each word as one of its own.
+/// The key under which Rejections groups a change. All values of an amount share one key, and each
+/// value of a policy has its own.
 std::string family_of(const Variation& variation) {
     return variation.origin == Variation::Origin::amount ? path_in(variation) : variation.setting;
 }
@@ -79,14 +81,15 @@ bool is_choice(const Scenario& scenario, std::string_view path) {
     return setting == nullptr || setting->role == Setting::Role::choice;
 }
 
-/// A system need not declare that a setting is the limit of a promise. Its sentence shows that.
+/// Whether both scenarios word their promises identically. This detects a change that relaxes a
+/// promise's limit, even if the system does not declare the setting as such a limit.
 bool promises_the_same(const Scenario& one, const Scenario& other) {
     constexpr auto sentence = &properties::PromiseInfo::promise;
     return std::ranges::equal(system_of(one).promises_in(one), system_of(other).promises_in(other),
                               {}, sentence, sentence);
 }
 
-/// One explanation.
+/// Holds the state of one call to `explain`.
 class Explainer {
 public:
     Explainer(TrialRunner& runner, const Case& broken, const Breakage& breakage,
@@ -157,7 +160,7 @@ private:
 
     void keep_what_is_proven() {
         Prover prover(runner_, whole_story_, broken_, breakage_, patience_);
-        paying_ = &margin_budget_;  // A margin is tried in the case too, whose budget may be gone.
+        paying_ = &margin_budget_;  // Margins rerun the case, whose own budget may be used up.
         std::vector<Variation> found = std::exchange(explanation_.passing, {});
         std::ranges::stable_sort(found, {}, [&](const Variation& each) {
             return std::pair(distance(each), std::ranges::find(knobs_, path_in(each), &Knob::path));
@@ -177,13 +180,13 @@ private:
         add_redesigns(prover);
         put_smallest_first(explanation_.passing);
         if (explanation_.passing.empty()) explanation_.rejected = rejections_.closest();
-        // Beside a fix, only the changes that a reader would try first are worth their lines.
+        // If there is a proven fix, list only the partial ones that a reader would try first.
         std::erase_if(explanation_.partial, [&](const Variation& each) {
             return !explanation_.passing.empty() && each.origin == Variation::Origin::other &&
                    !each.only_retries_longer;
         });
         explanation_.trials += prover.trials();
-        // Without the budget for an alternative, the question is still answered.
+        // Running out of budget does not matter if at least one suggestion has a finished proof.
         if (prover.has_ended() &&
             std::ranges::none_of(explanation_.suggestions(),
                                  [](const Variation& each) { return each.proof.is_finished; }))
@@ -191,8 +194,8 @@ private:
     }
 
     /// Checks the story's own repair and the default values first, because an amount takes several
-    /// times as many trials. One that only helps gets a second setting, unless another one is
-    /// enough alone and leaves no more promises broken.
+    /// times as many trials. A value that only partly helps is combined with a second setting,
+    /// unless another value is a fix alone and leaves no more promises broken.
     void check_likely_values(Prover& prover, std::vector<Variation>& found,
                              const std::function<bool(std::size_t)>& check) {
         const auto is_likely = [](const Variation& each) {
@@ -219,8 +222,8 @@ private:
                 complete(prover, *value, rest);
     }
 
-    /// Whether the last fix adds work on a poison message, and this is another value of its
-    /// setting.
+    /// Whether `other` might avoid the extra executions of a poison message that the latest fix
+    /// causes. That is possible if it is another value of the same setting.
     bool may_spare_poison(const Variation& other) const {
         if (explanation_.passing.empty()) return false;
         const Variation& last = explanation_.passing.back();
@@ -242,7 +245,7 @@ private:
             }
             each.faults = how->faults;
             each.also_breaks = how->also_breaks;
-            // The story may name the same repair in other words.
+            // Drop an earlier suggestion that is the same repair under another name.
             const auto is_same = [&](const Variation& other) {
                 Scenario one = whole_story_;
                 Scenario two = whole_story_;
@@ -272,7 +275,7 @@ private:
     }
 
     void suggest(Variation variation) {
-        // Of the story: the case may have been made smaller in this as well.
+        // Report the story's old value, because shrinking may have changed the value in the case.
         variation.was = value_in(whole_story_, path_in(variation)).value_or(variation.was);
         std::vector<Variation>& list =
             variation.is_fix() ? explanation_.passing : explanation_.partial;
@@ -281,7 +284,8 @@ private:
         list.insert(is_named ? list.begin() : list.end(), std::move(variation));
     }
 
-    /// An amount may have to go further than the case needs.
+    /// Whether the change passes the Prover. An amount is tried with growing margins, because the
+    /// whole story may need more than the case does.
     bool helps_the_story(Prover& prover, Variation& variation) {
         if (variation.origin != Variation::Origin::amount) return is_accepted(prover, variation);
         const std::size_t equals = variation.setting.find('=');
@@ -310,7 +314,7 @@ private:
         return helps;
     }
 
-    /// Passes on why the case has failed with this setting, if it was run.
+    /// Records in `rejections_` why the case failed with this setting, if it was run and failed.
     void note_failure(const std::string& setting, const std::string& family, std::string change) {
         if (const auto found = failures_.find(setting); found != failures_.end())
             rejections_.add(family, std::move(change), found->second);
@@ -321,7 +325,7 @@ private:
         return passes(setting);
     }
 
-    /// Nothing when the budget has ended.
+    /// Runs the case and charges it to the budget. Returns nothing if the budget is used up.
     std::optional<TrialResult> tried(const Case& changed) {
         if (!paying_->take()) return {};
         TrialResult result =
@@ -344,7 +348,8 @@ private:
         explanation_.schedule = need_without(less);
     }
 
-    /// Nothing when the budget has ended.
+    /// Runs `less`, which lacks one fault or the schedule, to see whether the violation needs that.
+    /// Returns nothing if the budget is used up.
     std::optional<FaultNeed> need_without(const Case& less) {
         const auto result = tried(less);
         if (!result) return {};
@@ -353,7 +358,7 @@ private:
                          verdict_of(*result, breakage_.promise).holds};
     }
 
-    /// How the promise holds with this setting; nothing when it does not.
+    /// Runs the case with this setting, or uses the cached result. Returns nothing if it fails.
     std::optional<Kept> passes(const std::string& setting) {
         const auto known = settings_.find(setting);
         if (known != settings_.end()) return known->second;
@@ -377,7 +382,7 @@ private:
             failures_.emplace(setting, *std::move(failure));
             return {};
         } catch (const BadInput&) {
-            return {};  // The system would not do, with the actors that the plan names.
+            return {};  // The changed system is invalid, e.g. it lacks an actor of the plan.
         } catch (const sim::PlanError&) {
             return {};
         }
@@ -406,7 +411,7 @@ private:
         variation.faults = how.faults;
         variation.also_breaks = how.also_breaks;
         variation.violations_left = how.violations_left;
-        // The repair of the story may be an amount, or the usual value.
+        // Skip duplicates: the story's repair may be found again as an amount or a default.
         if (std::ranges::count(explanation_.passing, variation.setting, &Variation::setting) == 0)
             explanation_.passing.push_back(std::move(variation));
     }
@@ -445,13 +450,13 @@ private:
         if (amount > 0) try_amounts(knob, [](std::int64_t each) { return each / 2; });
     }
 
-    /// Goes away from the value until the promise holds, then back to where it breaks.
+    /// Applies `next` to the value until the promise holds, then bisects to find the threshold.
     void try_amounts(const Knob& knob, const std::function<std::int64_t(std::int64_t)>& next) {
         const std::int64_t unit = knob.kind == Knob::Kind::duration ? 1'000'000 : 1;
         std::int64_t breaks = knob.amount();
         std::int64_t amount = breaks == 0 ? unit : next(breaks);
         for (int each = 0; each < most_doublings && amount > 0 && !budget_.has_ended(); ++each) {
-            // Hundreds of partitions or workers are no advice, and their trials are slow.
+            // Hundreds of partitions or workers are not useful advice, and their trials are slow.
             if (knob.kind == Knob::Kind::number &&
                 amount > std::max<std::int64_t>(64, 4 * knob.amount()))
                 return;
@@ -497,7 +502,7 @@ private:
     /// The settings with which the case was run, and broke its promise.
     std::set<std::string> violating_;
     std::map<std::string, std::optional<Kept>> settings_;
-    std::map<std::string, Rejection> failures_;  ///< In the case, by setting.
+    std::map<std::string, Rejection> failures_;  ///< Why the case failed with each setting.
     Rejections rejections_;
     Explanation explanation_;
 };

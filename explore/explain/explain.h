@@ -17,34 +17,35 @@
 
 namespace redeliver::scenarios {
 
-/// Whether a promise breaks as well without one fault of a plan, or without its schedule.
+/// Whether a violation needs one fault of the plan (or the plan's schedule) in order to happen.
 struct FaultNeed {
     enum class Need : std::uint8_t { needed, not_needed } need;
-    /// What becomes of the promise without the fault: it may break in another way and still show
-    /// that the fault is needed for this one.
+    /// The verdict without the fault. It can be `violated` even for a needed fault, if the promise
+    /// then breaks in a different way.
     properties::Holds without;
 };
 
-/// Whether ways out are looked for. Exercises are without.
+/// Whether to search for fixes and suggest them. Exercises hide them.
 enum class Hints : std::uint8_t { given, hidden };
 
 struct ExplainOptions {
-    /// For the case, and as much again for the story and for the proofs.
+    /// The budget for trials of the case. The story's seeds and the proofs each get as much again.
     Patience patience = {};
-    /// The story that the case came from, before it was made small; the case itself when absent.
+    /// The story that the case came from, before shrinking. If null, the case's own is used.
     const Scenario* story = nullptr;
     Hints hints = Hints::given;
 };
 
-/// Why a case breaks a promise, found by trying what it takes to keep it.
+/// Why a case breaks a promise, found by rerunning it with one change at a time.
 struct Explanation {
     Hints hints = Hints::given;
-    std::vector<FaultNeed> faults;  ///< One for each fault of the plan, as far as tried.
+    std::vector<FaultNeed> faults;  ///< One for each fault of the plan, until the budget ends.
     /// The messages of the smallest case. Empty if the case could still be smaller.
     std::vector<Message> needed_messages;
-    std::optional<FaultNeed> schedule;  ///< Of the schedule, if the plan has one and it was tried.
-    std::vector<Variation> passing;     ///< The fixes: the smallest first, and few.
-    /// Changes that pass the whole story, but are no proven fix.
+    /// Whether the plan's schedule is needed, if that was tried.
+    std::optional<FaultNeed> schedule;
+    std::vector<Variation> passing;  ///< A few proven fixes, the smallest first.
+    /// Changes that pass the whole story, but are not proven fixes.
     std::vector<Variation> partial;
     /// If there is no fix: the few other changes that came closest.
     std::vector<Rejection> rejected;
@@ -53,7 +54,7 @@ struct Explanation {
     std::uint64_t trials = 0;
     enum class Extent : std::uint8_t { complete, budget_ended } extent = Extent::complete;
 
-    /// The fixes, and then the others.
+    /// The proven fixes, followed by the partial ones.
     std::vector<Variation> suggestions() const {
         std::vector<Variation> all = passing;
         all.insert(all.end(), partial.begin(), partial.end());
@@ -61,21 +62,22 @@ struct Explanation {
     }
 };
 
-/// Tries a broken case without each of its faults, without its schedule, and with single values of
-/// its system changed: every other policy that is no mistake, and amounts by doubling and halving,
-/// up to 64 times, with the way back to where it breaks bisected to two digits. An amount that
-/// helps only in between is not found. A system with named repairs gets those in place of values.
-/// What helps the case goes to the Prover, an amount with a margin as well.
-///
-/// Then it goes back from the breach, step by step, until some future keeps the promise.
-///
-/// A fix of one setting comes before one of two. Then the order is: the repair that the story
-/// names; an amount; the usual value; another policy; and of each, those with which all faults
-/// still strike. Throws sim::PlanError as TrialRunner::run does.
+/// Explains a broken case by rerunning it without each fault, without its schedule, and with one
+/// setting changed at a time.
+/// A policy gets each other value that is not marked as a mistake. An amount (a number or duration)
+/// is doubled and halved, up to a factor of 64. Once the promise holds, the threshold is bisected
+/// to two digits. An amount that helps only between two tried values is missed. A system with named
+/// repairs gets those instead. Each change that helps the case goes to the Prover, and an amount is
+/// also tried with a safety margin.
+/// The search also walks back from the violation, step by step, until some other continuation keeps
+/// the promise.
+/// A fix of one setting comes before a fix of two. Then the order is: the repair that the story
+/// names, an amount, the default value, another policy. Within each group, changes with which all
+/// faults still fire come first. Throws sim::PlanError as TrialRunner::run does.
 Explanation explain(TrialRunner& runner, const Case& broken, const Breakage& breakage,
                     const ExplainOptions& options);
 
-/// The plan without the faults of these positions, from 0, which are those of the whole plan.
+/// Returns `all` without the faults at these zero-based positions.
 sim::FaultPlan without_faults(const sim::FaultPlan& all, const std::set<std::size_t>& positions);
 
 }  // namespace redeliver::scenarios

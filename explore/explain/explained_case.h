@@ -19,14 +19,14 @@ struct ExplainedCase {
     scenarios::TrialResult result;  ///< Of the shrunk case, with its recording.
     /// Where the shrunk case was written. Without a file, reports cannot print commands for it.
     std::optional<std::string> file = {};
-    /// Where its page was written, with the step at which it opens.
+    /// Where the case's HTML page was written, with the step at which the page opens.
     std::optional<std::string> page = {};
 
     const scenarios::PromiseVerdict& broken() const;
 };
 
-/// Shrinks a broken case and tries what would have kept its promise. Nothing when it does not break
-/// the promise that the options name.
+/// Shrinks a broken case and searches for changes that keep its promise. Returns nothing if the
+/// case does not break the promise that the options name.
 std::optional<ExplainedCase> explain_case(scenarios::TrialRunner& runner, scenarios::Case broken,
                                           const scenarios::ShrinkOptions& shrinking,
                                           const scenarios::ExplainOptions& explaining);
@@ -34,7 +34,8 @@ std::optional<ExplainedCase> explain_case(scenarios::TrialRunner& runner, scenar
 /// The budget for an explanation that the user did not ask for: usually a second or two.
 inline constexpr scenarios::Patience brief = {.trials = 3'000, .events = 4'000'000, .time = {}};
 
-/// `story` is needed if a search has taken the story's own faults out of the case.
+/// Shrinks and explains a case, with the budget `patience` for each phase. Pass `story` if a search
+/// has removed the story's own faults from the case.
 std::optional<ExplainedCase> explain_briefly(
     scenarios::TrialRunner& runner, scenarios::Case broken, std::string promise,
     const scenarios::Patience& patience, scenarios::Hints hints,

@@ -13,7 +13,7 @@ namespace {
 
 auto rank_of(const Variation& fix) {
     const bool is_named = fix.origin == Variation::Origin::repair;
-    // Of two republishers, only one multiplies the work on a poison message.
+    // Poison executions break ties: of two ways to republish, one may rerun a poison message often.
     return std::tuple(is_named ? 0 : fix.violations_left, fix.parts, !is_named,
                       fix.price.after.poison_executions);
 }
@@ -22,7 +22,8 @@ auto rank_of(const Variation& fix) {
 
 bool needs_repair_too(const Scenario& story, std::string_view explained, std::string_view other) {
     const Expected expected = expected_of(story, other);
-    // A republisher makes up for an early acknowledgement, but only hides that mistake.
+    // An unlisted promise counts too, unless it is a normal cost. For example, a republisher makes
+    // up for an early acknowledgement, but only hides that mistake.
     if (expected == Expected::nothing) return !is_a_cost(story, other);
     return expected == Expected::holds ||
            (expected == Expected::breaks && expected_of(story, explained) == Expected::breaks);
@@ -46,7 +47,7 @@ void put_smallest_first(std::vector<Variation>& fixes) {
 void prefer_undoing(std::vector<Variation>& fixes, const std::vector<std::string>& settings) {
     std::ranges::stable_sort(fixes, {}, [&](const Variation& each) {
         const std::string path = each.setting.substr(0, each.setting.find('=') + 1);
-        // The order of named repairs says how sound they are, so it stays.
+        // Named repairs (those with `says`) are ordered by how sound they are, so none moves up.
         const bool undoes =
             each.says.empty() &&
             std::ranges::any_of(settings, [&](const auto& set) { return set.starts_with(path); });

@@ -9,17 +9,17 @@
 /// The order of proven fixes. Most reports print only the first.
 namespace redeliver::scenarios {
 
-/// Whether a good fix for the `explained` promise also keeps the `other`, if the same trial breaks
-/// it. A story that fails a promise under `holds` has accepted those under `breaks`.
+/// Whether a good fix for the `explained` promise must also repair `other`, when one trial breaks
+/// both. If `explained` is under `holds`, the promises under `breaks` are accepted and need no fix.
 bool needs_repair_too(const Scenario& story, std::string_view explained, std::string_view other);
 
-/// Fewer parts come first, then the story's own repair, then less work on a poison message. A value
-/// that leaves such another promise broken comes last, because it hides the mistake.
-/// Removes a fix of two settings if one of them is a better fix alone.
+/// Sorts fixes: fewer parts first, then the story's own repair, then fewer executions of a poison
+/// message. A fix that leaves another promise broken (see needs_repair_too) comes last, because it
+/// only hides the mistake. Removes a fix of two settings if one of them is a better fix alone.
 void put_smallest_first(std::vector<Variation>& fixes);
 
-/// Among fixes that this order leaves equal, prefers one that changes a value which the user has
-/// just set.
+/// Among fixes of equal rank, prefers one that changes a setting which the user has just passed in
+/// `settings`.
 void prefer_undoing(std::vector<Variation>& fixes, const std::vector<std::string>& settings);
 
 }  // namespace redeliver::scenarios

@@ -15,11 +15,12 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// Seeds that are tried without any guard, and then without some of them.
+/// At most `most_seeds` seeds are screened for violations with guards turned off. The search over
+/// all subsets of guards then uses at most `most_breaking_seeds` of those that broke.
 constexpr std::uint64_t most_seeds = 40;
 constexpr std::size_t most_breaking_seeds = 6;
 
-/// Subsets of so many guards are tried in a second or so.
+/// All subsets of this many guards can be tried in about a second.
 constexpr std::size_t most_guards = 8;
 
 class GuardSearch {
@@ -31,7 +32,8 @@ public:
 
     std::optional<Guards> run(std::uint64_t first_seed, std::uint64_t seeds) {
         const std::uint32_t all = (1u << guards_.size()) - 1;
-        // Some of them also bring about what others guard against, so that one may have to stay.
+        // One guard can cause the problem that another prevents, so turning all off may show
+        // nothing. Also try turning off all but one, and only one.
         std::vector<std::uint32_t> nearly = {all};
         for (std::size_t guard = 0; guard < guards_.size(); ++guard) {
             nearly.push_back(all & ~(1u << guard));
@@ -79,12 +81,13 @@ private:
                                    [](const Message& each) { return each.submissions > 1; });
     }
 
-    /// The first promise that was to hold and breaks.
+    /// Runs the seed with the guards in the bit mask `subset` turned off. Returns the first promise
+    /// that should hold but breaks.
     std::optional<std::string> broken_without(std::uint32_t subset, std::uint64_t seed) {
         Scenario without = scenario_;
         try {
             for (const std::string& setting : taken_away(subset)) apply_setting(without, setting);
-            // Some systems never come to rest without what guards them.
+            // Some systems never settle without their guards.
             const CappedTrials capped(runner_, 100'000 + 20 * events_);
             const TrialResult result =
                 runner_.run(without, plan_of(runner_, without, seed), seed, Level::ledger);
@@ -92,7 +95,7 @@ private:
                 if (verdict_of(result, promise).holds == properties::Holds::violated)
                     return promise;
             return {};
-        } catch (const BadInput&) {  // The system would not do without them.
+        } catch (const BadInput&) {  // The system is invalid without these guards.
             return {};
         } catch (const sim::PlanError&) {
             return {};

@@ -11,18 +11,17 @@
 
 namespace redeliver::scenarios {
 
-/// What a story owes to values that it does not write.
+/// Safeguards that a story gets by default, and without which one of its promises breaks.
 struct Guards {
-    /// As `--set` takes them away: `database.unique_reply=absent`.
+    /// The `--set` arguments that turn the safeguards off: `database.unique_reply=absent`.
     std::vector<std::string> taken_away;
-    std::string promise;     ///< That breaks without them.
-    std::uint64_t seed = 0;  ///< A seed in which it does.
+    std::string promise;     ///< The promise that breaks without them.
+    std::uint64_t seed = 0;  ///< A seed in which that promise breaks.
 };
 
-/// The fewest values of the system that a story leaves to their defaults and without which a
-/// promise breaks that is to hold. Nothing when there are none, or when no fault fired and no
-/// message came twice, so that nothing had to guard it. `is_written` tells of a path whether the
-/// story has it.
+/// Finds the smallest set of default safeguards without which a promise under `holds` breaks.
+/// Returns nothing if there is none, or if no fault fired and no message came twice, so that no
+/// safeguard was needed. `is_written` returns whether the story itself sets a path.
 std::optional<Guards> find_guards(const Scenario& scenario, std::uint64_t first_seed,
                                   std::uint64_t seeds,
                                   const std::function<bool(std::string_view path)>& is_written);

@@ -13,10 +13,10 @@ namespace {
 
 using Tells = Neighbour::Tells;
 
-/// What a neighbour may take that does not come to rest: so much more than the trial itself.
+/// The event limit for a changed trial, which may never settle. It scales with the original trial.
 std::uint64_t event_cap(const TrialResult& result) { return 10'000 + 10 * result.steps; }
 
-/// Steps of all neighbours together, beyond which no more are run: a few seconds.
+/// No more changes are tried after this many steps in total, which take a few seconds.
 constexpr std::uint64_t most_steps_run = 3'000'000;
 
 std::vector<std::string> other_values(const Knob& knob) {
@@ -35,7 +35,7 @@ OneChange change_of(const Variation& variation) {
             .value = variation.setting.substr(equals + 1)};
 }
 
-/// Those that tell why come first.
+/// The changes to try. The first `telling_why` of them remove a fault or apply a suggested fix.
 struct Changes {
     std::vector<OneChange> all;
     std::size_t telling_why = 0;
@@ -51,7 +51,7 @@ Changes changes_of(const Case& of, std::uint64_t steps, const std::vector<Variat
     for (const Variation& each : passing) add(change_of(each));
     const std::size_t telling_why = all.size();
     std::vector<Knob> knobs = knobs_of(of.scenario);
-    // If only some can be run, they should be about the values that the story sets.
+    // If the step limit may not cover all settings, start with those that differ from the defaults.
     if (steps * 2 * knobs.size() > most_steps_run) {
         const std::vector<Knob> defaults = knobs_of(as_usual(of.scenario));
         std::ranges::stable_partition(knobs, [&](const Knob& knob) {
@@ -65,7 +65,7 @@ Changes changes_of(const Case& of, std::uint64_t steps, const std::vector<Variat
     return {std::move(all), telling_why};
 }
 
-/// Nothing when the system does not take the value.
+/// Applies the change to a copy of the case. Returns nothing if the system rejects the value.
 std::optional<Case> with_change(const Case& of, const OneChange& change) {
     Case changed = of;
     if (change.without_fault) {
@@ -80,7 +80,7 @@ std::optional<Case> with_change(const Case& of, const OneChange& change) {
     return changed;
 }
 
-/// Nothing when the plan does not fit the system any more.
+/// Runs the changed case. Returns nothing if its plan no longer fits the system.
 std::optional<TrialResult> tried(TrialRunner& runner, const Case& changed) {
     try {
         return runner.run(changed.scenario, changed.plan, changed.seed, Level::everything);

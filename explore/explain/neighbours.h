@@ -12,39 +12,40 @@
 
 namespace redeliver::scenarios {
 
-/// A case with one thing changed: without a fault, or with a value of its system set otherwise.
+/// One change to a case: either a fault is removed, or a setting gets another value.
 struct OneChange {
-    std::optional<std::size_t> without_fault = {};  ///< Its position in the plan.
-    std::string path = {};                          ///< `worker.claim`; empty without a fault.
-    std::string value = {};                         ///< `never`
+    std::optional<std::size_t> without_fault = {};  ///< The removed fault's position in the plan.
+    /// `worker.claim`; empty if a fault is removed.
+    std::string path = {};
+    std::string value = {};  ///< `never`
 
     /// `worker.claim=never`, as `--set` takes it.
     std::string setting() const { return path + "=" + value; }
     bool operator==(const OneChange&) const = default;
 };
 
-/// What a change came to. Refers to what lives only while it is shown.
+/// The result of rerunning a case with one change. Its references are valid only during the visit.
 struct Neighbour {
-    /// How much it tells, the most first.
+    /// How informative the change is, the most informative first.
     enum class Tells : std::uint8_t {
-        why,          ///< an explanation names it, or it is about a fault
-        another_way,  ///< the trial went otherwise
-        nothing       ///< it went as it did before
+        why,          ///< the explanation suggests the change, or it removes a fault
+        another_way,  ///< the trial differs from the original
+        nothing       ///< the trial is identical to the original
     };
     const OneChange& change;
     Tells tells;
     const Case& changed;
-    /// With its recording. It ends inconclusively where it took far longer than the trial.
+    /// Includes the recording. A trial far longer than the original ends as inconclusive.
     const TrialResult& result;
     const Variation* suggestion = nullptr;  ///< Null unless the explanation names this change.
 };
 
-/// Runs a case with one thing changed, again and again, and shows what came of it: without each
-/// fault; with what was found to keep a promise; with each policy set to each other word, numbers
-/// and durations to a half and the double. What the system does not take is left out.
-///
-/// Of a trial with tens of thousands of steps, only as many changes are tried as take a few
-/// seconds. `result` is that of the case itself, `passing` of its explanation, if there is one.
+/// Reruns a case with one change at a time, and passes each result to `visit`. The changes are:
+/// each fault removed, each suggested fix, each other value of each policy, and each number and
+/// duration halved and doubled. Changes that the system rejects are skipped.
+/// For a trial with tens of thousands of steps, only as many changes are tried as fit in a few
+/// seconds. `result` is the result of the unchanged case. `passing` has the fixes from its
+/// explanation, if there is one.
 void visit_neighbours(TrialRunner& runner, const Case& of, const TrialResult& result,
                       const std::vector<Variation>& passing,
                       const std::function<void(const Neighbour&)>& visit);

@@ -53,12 +53,13 @@ std::set<FaultClass> classes_in(const Scenario& story) {
     return all;
 }
 
-/// Two messages of one session can overtake each other. Those of the case keep their content.
+/// A small workload based on the plan's messages, which keep their content. It has at least two
+/// messages, all in one session, so that one can overtake another.
 std::vector<Message> few_messages(const Plan& plan, bool share_rows) {
     std::vector<Message> few = plan.messages;
     std::ranges::stable_partition(
         few, [](const Message& each) { return each.content != model::Content::healthy; });
-    // It can take all messages of the case to bring a counter to its limit.
+    // With shared rows, keep all messages: it may take them all to bring a counter to its limit.
     few.resize(std::max<std::size_t>(2, share_rows ? few.size() : 0));
     if (few.back().content != model::Content::healthy) few.emplace_back();
     for (std::uint32_t index = 0; index < few.size(); ++index) {
@@ -80,11 +81,11 @@ Scenario small_story(Scenario story, const Plan& plan, const std::string& settin
         try {
             apply_setting(story, each);
         } catch (const BadInput&) {
-            continue;  // Something in the story needs what it would take away.
+            continue;  // The story needs what this setting would remove.
         }
     }
     if (!setting.empty()) apply_setting(story, setting);
-    // A system without such settings names its messages itself.
+    // A system with no `smaller` settings defines its own messages, so keep its workload.
     const bool share_rows = !system_of(story).shared_operations().empty();
     if (!smaller.empty()) story.workload = {.runs = 0, .messages = few_messages(plan, share_rows)};
     return story;
@@ -98,7 +99,7 @@ FaultClass class_of(const sim::Fault& fault, const std::vector<Member>& members)
     if (fault.target.empty()) return class_with(fault.what, Role::nobody);
     const auto found = std::ranges::find(members, group_of(fault.target),
                                          [](const Member& each) { return group_of(each.name); });
-    // A selector, such as `leader`, chooses a broker.
+    // A target that is not a member is a selector, such as `leader`, and means a broker.
     return class_with(fault.what, found == members.end() ? Role::broker : found->role);
 }
 
@@ -131,13 +132,14 @@ ProofTrials::ProofTrials(TrialRunner& runner, const Scenario& story, const Case&
                     .performer = group_of(recording.text(site.performer)),
                     .fires_by = (end == nullptr ? base.end : end->at).time_since_epoch() + 1s};
         entry.kind = class_of(entry.fault, members);
-        // No story can ask for these at random: failed steps, and pauses past a timer.
+        // Always try the kinds that a story cannot list as random: failed steps, and pauses that
+        // outlast a timer.
         const bool is_only_for_searches =
             info_of(kind_of(single.variant)).placement == model::Placement::never;
         if (is_only_for_searches || std::ranges::count(always_tried, single.variant) > 0 ||
             of_case.contains(entry.kind) || of_story.contains(entry.kind))
             entries_.push_back(entry);
-        // The case's faults on this server move to every request, with their own lengths.
+        // Also try each of the case's faults on this server at every request, with its own length.
         if (single.variant != FaultVariant::crash_server) continue;
         for (const sim::Fault& own : broken.plan.faults)
             if (own.target == entry.fault.target &&

@@ -11,16 +11,16 @@
 /// The trials with a single fault that a change must survive to be called a fix.
 namespace redeliver::scenarios {
 
-/// Faults that differ only in their time, their length and the number of their node.
+/// A class of faults that differ only in their time, their length and the number of their node.
 struct FaultClass {
-    std::size_t effect = 0;  ///< Its index in sim::What.
+    std::size_t effect = 0;  ///< The index of the fault's alternative in sim::What.
     std::string detail = {};
-    Role target = Role::nobody;  ///< Nobody stands for any node but a server.
+    Role target = Role::nobody;  ///< Role::nobody stands for any node that is not a server.
     auto operator<=>(const FaultClass&) const = default;
 };
 
 FaultClass class_of(const sim::Fault& fault, const std::vector<Member>& members);
-/// `billing` for `billing-2`.
+/// The name of a node without its number: `billing` for `billing-2`.
 std::string group_of(std::string_view node);
 
 /// A story with a few messages, and every fault to try in it.
@@ -29,20 +29,20 @@ public:
     struct Entry {
         sim::Fault fault;
         FaultClass kind;
-        std::string performer;  ///< The group of the node at whose step it fires.
+        std::string performer;  ///< The group of the node whose step triggers the fault.
         Duration fires_by{};
     };
 
-    /// The faults are crashes, lost requests, lost replies, long pauses, failed steps, and the
-    /// kinds that the story and the case have. Those of the case come first. `setting` may be
-    /// empty. Throws BadInput.
+    /// Lists the faults to try: crashes, lost requests, lost replies, long pauses, failed steps,
+    /// and the kinds that the story and the case use. The case's kinds come first. `setting` is the
+    /// change under test, or empty for the unchanged story. Throws BadInput.
     ProofTrials(TrialRunner& runner, const Scenario& story, const Case& broken,
                 const std::string& setting);
 
     const std::vector<Entry>& entries() const { return entries_; }
-    /// The result stays valid until the next call.
+    /// The trial with this entry's fault. The reference is valid until the next call.
     const Case& with(const Entry& entry);
-    /// See overlaps_of.
+    /// Trials in which two messages of a session run concurrently. See overlaps_of.
     const std::vector<Attempt>& overlaps() const { return overlaps_; }
     Case with(const Attempt& overlap) const;
     std::uint64_t events_without_faults() const { return events_; }

@@ -17,17 +17,18 @@ using properties::Breach;
 using properties::Holds;
 using Stage = Rejection::Stage;
 
-/// For a trial whose length is not known.
+/// A generous event limit for a trial whose length is not known.
 constexpr std::uint64_t ample_events = 1'000'000;
 
-/// The trials of a proof are short and many, so events are what limits them.
+/// Raises the limit on trials. Proof trials are short and many, so events should limit them.
 Patience for_proofs(Patience patience) {
     constexpr std::uint64_t factor = 20;
     patience.trials = std::min(patience.trials, Patience::any_events / factor) * factor;
     return patience;
 }
 
-/// No design meets a deadline while a fault holds its message for longer than that.
+/// Whether the trial's fault repeats, or lasts at least as long as the promise's deadline. No
+/// design can meet the deadline then.
 bool outlasts_deadline(const Case& trial, std::string_view promise) {
     const auto& all = system_of(trial.scenario).promises_in(trial.scenario);
     const Duration deadline =
@@ -38,8 +39,8 @@ bool outlasts_deadline(const Case& trial, std::string_view promise) {
     return deadline > 0s && (repeats || length_of(fault) >= deadline);
 }
 
-/// The length of a fault that makes a server unreachable, or null. With `any_pause`, that of a
-/// worker counts too.
+/// Points to the length of a fault that makes a server unreachable, or returns null. With
+/// `any_pause`, the pause of a worker counts too.
 Duration* outage_of(sim::Fault& fault, const std::vector<Member>& members, bool any_pause) {
     if (auto* const pause = std::get_if<sim::Pause>(&fault.what); pause != nullptr && any_pause)
         return &pause->lasts;
@@ -69,7 +70,8 @@ bool Prover::has_spent_much() const { return has_ended() || proof_events_ > much
 bool Prover::prove(Variation& change) try {
     counterexample_.reset();
     rejection_.reset();
-    // Single faults say nothing about a case that needs several, and an amount can dodge those.
+    // A different amount may only dodge the timing of a fault. The proof injects single faults, so
+    // it cannot rule that out for a case that needs several.
     const bool is_amount = change.origin == Variation::Origin::amount;
     if (is_amount && change.faults == Variation::Faults::miss)
         return reject(Stage::failing_trial, "it only avoids a fault, which then never fires");
@@ -97,7 +99,7 @@ bool Prover::prove(Variation& change) try {
                reject(Stage::whole_story, "no trial then tests " + breakage_.promise);
     SideEffects effects = side_effects_of(runner_, story_, broken_, change);
     if (!effects.half_done.empty()) {
-        counterexample_.reset();  // No further repair brings the work back.
+        counterexample_.reset();  // No added repair would bring the dropped work back.
         return reject(Stage::half_done, drops + effects.half_done);
     }
     find_longest_outage(change);
@@ -186,21 +188,24 @@ bool Prover::try_single_faults(Variation& change) {
                 if (is_explained) ++proof.beyond_deadline;
                 continue;
             }
-            // A story that fails a promise under `holds` has accepted those under `breaks`.
+            // If the explained promise is under `holds`, ignore those that are expected to break.
             if (expected_of(story_, promise) == Expected::breaks &&
                 expected_of(story_, breakage_.promise) == Expected::holds)
                 continue;
-            // If the story expects nothing of a promise, it matters only whether it held at all.
+            // A promise that the story does not list counts as newly broken only if no single fault
+            // of any type broke it before.
             const bool is_judged =
                 is_explained || expected_of(story_, promise) != Expected::nothing;
-            // A violation that needs no fault hides all others of its promise.
+            // If the case breaks the promise without any fault, that masks the violations which
+            // faults cause. They do not count as new.
             const bool was_hidden = is_explained && broken_.plan.faults.empty();
             const bool is_new = !was_hidden && !was_broken_before(violation, entry.kind.effect) &&
                                 (is_judged || !was_ever_broken(violation));
             if (!is_new && !is_explained) continue;
             const bool only_moves =
                 is_explained && breach == breakage_.breach && is_fault_of_case(entry);
-            // The story's own repair and a default are always worth showing, with what they leave.
+            // The story's own repair and a default value are not rejected here. They are shown
+            // together with the violations that remain.
             const bool is_refuted = (is_new || only_moves) &&
                                     change.origin != Variation::Origin::repair &&
                                     change.origin != Variation::Origin::usual;
@@ -254,7 +259,8 @@ bool Prover::is_fault_of_case(const ProofTrials::Entry& entry) {
     return faults_of_case_->contains(key_of(entry.kind, entry.performer));
 }
 
-/// Makes the outages of the case longer, up to an hour or eight times their length.
+/// Measures the longest outage that the case survives with the change. Tries lengths up to an hour,
+/// or up to eight times the case's own outage if that is longer.
 void Prover::find_longest_outage(Variation& change) {
     Case changed = broken_;
     changed.scenario.faults.pinned.clear();
@@ -269,7 +275,7 @@ void Prover::find_longest_outage(Variation& change) {
                 outage_of(fault, members, change.origin == Variation::Origin::amount)) {
             outages.push_back(length);
             limit = std::max(limit, 8 * *length);
-            // The time before the first message would count as survived.
+            // Start no earlier than the first message, or idle time would count as survived.
             if (auto* const when = std::get_if<sim::AtInstant>(&fault.when);
                 when != nullptr && !changed.plan.messages.empty())
                 when->at = std::max(when->at,

@@ -12,35 +12,37 @@
 
 namespace redeliver::scenarios {
 
-/// Decides what a change that helps one case is worth, for any system: it runs the whole story, and
-/// then every single fault at every step.
+/// Decides whether a change that helps one case is a real fix, for any system. It runs the whole
+/// story with the change, and then injects every single fault at every step.
 class Prover {
 public:
-    /// The story's seeds and the single faults each get `patience`. All arguments must outlive it.
+    /// The story's seeds and the single faults each get a budget of `patience`. The other arguments
+    /// must outlive the Prover.
     Prover(TrialRunner& runner, const Scenario& story, const Case& broken, const Breakage& breakage,
            const Patience& patience);
 
-    /// Fills in the price and the proof. Returns false if the change must not be offered: it drops
-    /// healthy work, fails in the story, breaks something that held, or only moves the fault of the
-    /// case.
+    /// Fills in `change.price` and `change.proof`. Returns false if the change must not be offered:
+    /// it drops healthy work, fails in the story, breaks something that held, or the case's fault
+    /// still breaks the promise at another step.
     bool prove(Variation& change);
-    /// Why the last change is no fix, if one trial shows that.
+    /// A trial that shows why the last change is not a fix, if there is one.
     const std::optional<Counterexample>& counterexample() const { return counterexample_; }
     /// Why `prove` or `removes` last returned false. Nothing if the budget ended, or if the change
     /// is not valid.
     const std::optional<Rejection>& rejection() const { return rejection_; }
-    /// Whether the violation is gone with this setting.
+    /// Whether the counterexample's violation disappears with these settings.
     bool removes(const Counterexample& violation, const std::vector<std::string>& settings);
 
     std::uint64_t trials() const { return story_budget_.taken() + proof_budget_.taken(); }
     bool has_ended() const { return story_budget_.has_ended() || proof_budget_.has_ended(); }
-    /// Whether so much is spent that an alternative to what was found is not worth the wait.
+    /// Whether so much budget is spent that looking for a second fix is not worth the wait.
     bool has_spent_much() const;
 
 private:
-    /// A promise, and how it is violated. A trial that never ends owes something.
+    /// A promise, and how it is violated. A trial that never ends counts as Breach::owed.
     using Violation = std::pair<std::string, properties::Breach>;
-    /// What faults with one effect do to the unchanged system, as far as they were tried.
+    /// The violations that one type of fault causes in the unchanged system. Filled in lazily:
+    /// `next_entry` is the first entry of `unchanged_` that is still to be tried.
     struct Weakness {
         std::set<Violation> violations;
         std::size_t next_entry = 0;
@@ -66,7 +68,8 @@ private:
     WholeStory whole_story_;
     std::optional<ProofTrials> unchanged_;
     std::map<std::size_t, Weakness> weaknesses_;
-    /// With the group of the node at which each fired, unless that is a server.
+    /// The class of each fault that fired in the case, and the group of the node at which it fired.
+    /// The group is empty if the fault targets a server.
     std::optional<std::set<std::pair<FaultClass, std::string>>> faults_of_case_;
     std::optional<Counterexample> counterexample_;
     std::optional<Rejection> rejection_;

@@ -48,7 +48,7 @@ json::Value written_system(const Scenario& story) {
     return *json::parse(write_scenario(story), story.name).find("system");
 }
 
-/// Nothing if the story does not take the settings.
+/// Converts a redesign into a Variation. Returns nothing if the story rejects its settings.
 std::optional<Variation> variation_of(const Redesign& redesign, Scenario story) try {
     const json::Value before = written_system(story);
     Variation change{.setting = redesign.settings.front(),
@@ -77,8 +77,9 @@ std::optional<Variation> variation_of(const Redesign& redesign, Scenario story) 
     return {};
 }
 
-/// A pause fixes undeserved dead letters, but in a combination it must not seem to fix a promise
-/// that a longer outage still breaks.
+/// Whether `repair` only postpones this violation: its family is marked `only_retries_longer` for
+/// the promise. For example, a pause between retries fixes undeserved dead letters. In a
+/// combination it must not seem to fix a promise that a longer outage still breaks.
 bool only_helps(const Scenario& story, const Counterexample& violation, const Redesign& repair) {
     if (repair.family.empty()) return false;
     const std::vector<Redesign> all = system_of(story).redesigns(violation.promise).value();
@@ -93,7 +94,7 @@ Redesigned search_redesigns(Prover& prover, const Scenario& story, const Counter
                             Rejections& rejections) {
     Redesigned found;
     std::set<std::set<std::string>> seen;
-    std::set<std::string> accepted;  // Families, whose stronger forms are not tried.
+    std::set<std::string> accepted;  // Accepted families. Their stronger forms are skipped.
     std::ptrdiff_t preferred = 0;
     const auto has_fix = [&] { return std::ranges::any_of(found.changes, &Variation::is_fix); };
     std::vector<Unfinished> open = {{{}, violation}};
@@ -103,7 +104,7 @@ Redesigned search_redesigns(Prover& prover, const Scenario& story, const Counter
                                             .redesigns(rest.promise)
                                             .value_or(std::vector<Redesign>{})) {
                 if (prover.has_ended() || (has_fix() && prover.has_spent_much())) return found;
-                // One repair in two strengths is no combination.
+                // Do not add a repair that only retries longer, or a second strength of one repair.
                 if (size > 1 &&
                     (next.only_retries_longer ||
                      so_far.family.find('[' + family_of(next) + ']') != std::string::npos))
@@ -128,7 +129,8 @@ Redesigned search_redesigns(Prover& prover, const Scenario& story, const Counter
                 if (helps && (size == 1 || ((change->is_fix() || found.changes.empty()) &&
                                             prover.removes(violation, both.settings)))) {
                     rejections.accept(both.family);
-                    // A limit on outages puts a change last, unless a larger value would lift it.
+                    // A change that survives only short outages goes last, unless it has a family,
+                    // in which a larger value would raise that limit.
                     const bool comes_last = change->proof.longest_outage && next.family.empty();
                     found.changes.insert(
                         comes_last ? found.changes.end() : found.changes.begin() + preferred++,
@@ -146,7 +148,8 @@ std::optional<Variation> complete_fix(Prover& prover, const Scenario& story, con
     std::optional<Variation> best;
     std::string completed_by;
     for (const std::string& other : others) {
-        // Another value of the same setting may work less often on a poison message.
+        // After the first fix, try only other values of its second setting. They may execute a
+        // poison message less often.
         const bool may_improve = !best || (path_of_setting(other) == completed_by &&
                                            best->price.after.poison_executions > 0);
         if (prover.has_ended() || !may_improve) break;

@@ -8,17 +8,18 @@
 namespace redeliver::scenarios {
 
 struct Redesigned {
-    std::vector<Variation> changes;  ///< All that the prover has accepted, the simplest first.
+    std::vector<Variation> changes;  ///< The changes that the prover accepted, the simplest first.
     std::uint64_t tried = 0;
 };
 
-/// Tries the named repairs of the story's system. If one removes the violation but its proof finds
-/// another, it is combined with the repairs for that, up to three in all.
+/// Tries the named repairs of the story's system. If a repair removes the violation but its proof
+/// finds another one, it is combined with the repairs for that one, up to three repairs in all.
 Redesigned search_redesigns(Prover& prover, const Scenario& story, const Counterexample& violation,
                             Rejections& rejections);
 
-/// A story can break its promise in two ways. This adds the first of `others` that makes a fix of
-/// a value that only helps. `rest` is the violation that the value leaves.
+/// Completes a partial fix, for a story that breaks its promise in two ways. `rest` is the
+/// violation that `value` leaves. Returns `value` combined with the first of `others` that makes it
+/// a fix, or with a later value of that setting which executes poison messages less often.
 std::optional<Variation> complete_fix(Prover& prover, const Scenario& story, const Variation& value,
                                       const Counterexample& rest,
                                       const std::vector<std::string>& others);

@@ -30,7 +30,8 @@ std::optional<Rejection> failure_in(const TrialResult& after, const TrialResult&
     const Holds holds = verdict_of(after, promise).holds;
     if (holds == Holds::violated) return still_breaks(promise);
     if (holds == Holds::inconclusive) return Rejection{no_effect, "the same trial then never ends"};
-    // A named repair may prevent the effect that the promise is about, as a barrier does.
+    // An untested promise is acceptable for a named repair, which may prevent the very effect that
+    // the promise is about. A barrier does that.
     if (holds == Holds::vacuous && !system_of(story).redesigns(promise))
         return Rejection{no_effect, "the same trial then does not test " + promise};
     for (const auto& [name, verdict] : after.verdicts)
@@ -46,7 +47,7 @@ void Rejections::add(const std::string& family, std::string change, Rejection re
         std::ranges::find(by_family_, family, &decltype(by_family_)::value_type::first);
     if (known == by_family_.end())
         by_family_.emplace_back(family, std::move(rejection));
-    else if (rejection.stage >= known->second.stage)  // A later member is a stronger one.
+    else if (rejection.stage >= known->second.stage)  // On a tie, keep the later, stronger change.
         known->second = std::move(rejection);
 }
 
@@ -56,7 +57,7 @@ std::vector<Rejection> Rejections::closest() const {
     std::vector<Rejection> all;
     for (const auto& [family, rejection] : by_family_)
         if (std::ranges::count(accepted_, family) == 0) all.push_back(rejection);
-    // A reader might copy a change that drops work, so it is not named.
+    // Do not name a change that drops work, because a reader might copy it.
     std::set<std::string> harms;
     for (Rejection& each : all)
         if (drops_work(each)) each.change = "a change that keeps the promise by skipping a step";

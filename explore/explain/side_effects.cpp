@@ -15,18 +15,20 @@ namespace {
 
 using Effect = Recording::Effect;
 
-// A wait must pass both limits. An outbox takes it from 10 ms to a second, which is no harm.
+// A longer wait is harmful only if it exceeds both limits. An outbox, for example, raises a wait
+// from 10 ms to a second, which is harmless.
 constexpr std::int64_t most_wait_factor = 10;
 constexpr Duration harmless_delay = 5s;
 
 constexpr std::uint64_t most_compared_seeds = 5;
-/// Each trial is recorded whole, so a large load gets fewer seeds, and only its first messages.
+/// Each trial is recorded in full, so a large workload gets fewer seeds and only its first
+/// messages.
 constexpr std::size_t most_compared_messages = 2000;
 
-/// The first of each kind, by noun.
+/// A message's first effect of each kind, keyed by Effect::noun.
 using Effects = std::map<std::string, Effect>;
 
-/// What became of one message.
+/// The effects of one message, before and after the change.
 struct Compared {
     Message message;
     Effects before;
@@ -58,7 +60,7 @@ std::string longer_wait(const std::vector<Compared>& all) {
     std::map<std::string, Duration> before;
     std::map<std::string, Duration> after;
     for (const auto& [message, old_effects, new_effects] : all) {
-        // Flaky messages count here: to keep the order, healthy ones must wait as long as they do.
+        // The baseline includes flaky messages: to keep the order, healthy ones must wait as long.
         for (const auto& [noun, effect] : old_effects)
             before[noun] = std::max(before[noun], effect.at - message.at);
         if (message.content != model::Content::healthy) continue;
@@ -84,11 +86,12 @@ bool belong_together(const Effect& kept, const Effect& lost, const Variation& ch
     const auto is_guarded = [&](const Effect& each) {
         return std::ranges::count(change.guards, each.place) > 0;
     };
-    // A cancelled order without its parcel is what the guard is for.
+    // A guard is meant to skip later effects. For example, a cancelled order gets no parcel.
     if (is_guarded(kept) || kept.place == lost.place) return false;
-    // The author has written no branch for a message that the change drops.
+    // The change adds a branch that drops the message, and the author never planned for that.
     if (change.drops_messages) return true;
-    // Otherwise the message takes a branch of the author's, and only a call cannot be left behind.
+    // The message takes a branch that the author wrote. Only an external call must not be left
+    // without its later effects.
     return kept.is_call && !is_guarded(lost);
 }
 
@@ -127,7 +130,7 @@ SideEffects side_effects_of(TrialRunner& runner, const Scenario& story, const Ca
         compare(runner, trial, change.setting, all);
     }
     std::string wait = longer_wait(all);
-    // A new branch may run only in the case, with its race or its fault.
+    // Compare the case too: a branch that the change adds may run only with its race or its fault.
     if (change.drops_messages ||
         (broken.plan.faults.empty() && broken.plan.messages.size() <= most_compared_messages))
         compare(runner, broken, change.setting, all);

@@ -13,9 +13,9 @@ struct SideEffects {
     std::string half_done;    ///< A message keeps one effect and loses a later one.
 };
 
-/// A change can keep every promise and still be worse than the bug. This runs the messages of the
-/// story and of the case without a fault, before and after the change. It finds nothing if the
-/// system does not list its effects.
+/// Compares the messages of the story and of the case before and after a change, because a change
+/// can keep every promise and still be worse than the bug. The story's messages run without faults.
+/// Finds nothing if the system does not list its effects.
 SideEffects side_effects_of(TrialRunner& runner, const Scenario& story, const Case& broken,
                             const Variation& change);
 

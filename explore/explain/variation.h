@@ -11,18 +11,19 @@
 
 namespace redeliver::scenarios {
 
-/// What the same seeds of a whole story come to as it is, and with a change.
+/// The cost of a change: the outcomes of the same seeds of a story, without the change and with it.
 struct Price {
-    /// The number of seeds, unless the trials of the story are too long for the budget.
+    /// The number of seeds to compare. Fewer are used if the story's trials are too long.
     static constexpr std::uint64_t most_seeds = 100;
 
     properties::Outcomes before;
     properties::Outcomes after;
     std::uint64_t seeds = most_seeds;
-    std::uint64_t broken_before = 0;  ///< The seeds that break the promise without the change.
+    std::uint64_t broken_before = 0;  ///< How many seeds break the promise without the change.
     /// With the change, a healthy message is retried without end in some seed.
     bool has_endless_retry = false;
-    /// With the change, some seed tests the promise. Seeds without faults may never do that.
+    /// With the change, the promise is tested and holds in some seed. Seeds without faults may
+    /// never test it.
     bool has_held = false;
 };
 
@@ -33,15 +34,15 @@ struct Counterexample {
     properties::Breach breach = properties::Breach::done;
 };
 
-/// What every single fault at every step has shown of a change.
+/// The result of testing a change by injecting every single fault at every step.
 struct Proof {
     bool is_finished = false;
     std::uint64_t trials = 0;
-    /// A fault that breaks the explained promise, with the change as without it.
+    /// A fault that still breaks the explained promise with the change.
     std::optional<sim::Fault> still_broken_by = {};
     /// A promise that a single fault breaks only with the change.
     std::string newly_broken = {};
-    /// The faults that do not count, because they last longer than a promise's deadline.
+    /// How many faults were ignored because they last longer than the promise's deadline.
     std::uint64_t beyond_deadline = 0;
     /// The longest outage that the case survives, if a longer one breaks it.
     std::optional<Duration> longest_outage = {};
@@ -51,7 +52,7 @@ struct Proof {
     bool has_held = false;
 };
 
-/// The command with which a user confirms a change, and what it will say.
+/// The command that a user can run to confirm a change, and what that command will report.
 struct FixCheck {
     std::string command;
     std::optional<std::string> file = {};  ///< The repaired story, if it was saved.
@@ -65,45 +66,45 @@ struct FixCheck {
 /// every other that it kept.
 struct Variation {
     enum class Origin : std::uint8_t {
-        repair,  ///< what the story names as its repair
+        repair,  ///< the repair that the story names
         amount,  ///< another number or duration
         usual,   ///< the default value
         other    ///< another policy, or a Redesign
     };
     enum class Faults : std::uint8_t {
         strike,  ///< every fault of the case fires again
-        miss     ///< some do not, because the change removes their step
+        miss     ///< some faults do not fire, because the change removes their step
     };
     /// The whole change as one argument of `--set`: `worker.idle_threshold=41s`.
     std::string setting;
     std::string was;  ///< The value in the story: `30s`.
     Origin origin = Origin::other;
     Faults faults = Faults::strike;
-    /// Promises that the case kept and now breaks, though the whole story comes to no more harm.
+    /// Promises that the change newly breaks in the case, although the whole story gets no worse.
     std::vector<std::string> also_breaks = {};
-    /// Of an amount: the nearest value found with which the promise still breaks, `40s`.
+    /// For an amount: the nearest value found with which the promise still breaks, such as `40s`.
     std::optional<std::string> still_breaks = {};
     Price price = {};
     Proof proof = {};
-    /// How many values or named repairs it combines.
+    /// How many settings or named repairs the change combines.
     std::size_t parts = 1;
-    /// How many other promises the failing trial still breaks with this value, and should not.
+    /// How many other promises that need a fix are still broken in the failing trial.
     std::size_t violations_left = 0;
 
-    // Only a Redesign has these.
+    // The next members, up to `drops_messages`, are set only for a Redesign (a named repair).
     std::string says = {};
     struct Edit {
         std::string path;
-        std::optional<std::string> before;  ///< Nothing if the story does not write it.
+        std::optional<std::string> before;  ///< Empty if the story does not set this path.
         std::string after;
     };
     std::vector<Edit> edits = {};
     bool only_retries_longer = false;
     std::vector<std::string> guards = {};
     bool drops_messages = false;
-    /// How it holds up healthy messages, as a clause. Empty if it does not.
+    /// A clause that says how the change delays healthy messages. Empty if it does not.
     std::string harm = {};
-    /// The command line adds it, because only that knows how the story was run.
+    /// Filled in by the command-line code, which alone knows how the story was run.
     std::optional<FixCheck> check = {};
 
     /// The change as arguments of `--set`, one for each edit.

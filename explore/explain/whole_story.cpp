@@ -20,25 +20,26 @@ namespace {
 
 using properties::Holds;
 
-/// An amount has to pass on this many times as many seeds again: it may be a little short, or help
-/// by luck, since a fault at a fixed instant just misses what it would hit a little later.
+/// A changed amount must also pass this multiple of the seeds, with shifted times. It may be
+/// slightly too small, or pass by luck because a fault at a fixed time just misses its target.
 constexpr std::uint64_t confirming_factor = 2;
 
-/// The budget should last for so many runs of all seeds: the baseline, two amounts and a policy.
+/// The budget should cover this many runs of all seeds: the baseline, two amounts and a policy.
 constexpr std::uint64_t rounds_in_budget = 8;
 
-/// Fewer seeds say something about a change only if the promise broke in so many without it.
+/// The baseline may stop early only once this many seeds have broken the promise. With fewer,
+/// passing the same seeds would say little about a change.
 constexpr std::uint64_t fewest_violations = 3;
 
-/// By how much everything may come later, in relation to whoever looks at intervals, and faults in
-/// relation to the messages.
+/// Limits for move_instants. All messages and timed faults are delayed by up to `latest`, which
+/// shifts them against periodic timers. Each fault also moves by up to `fault_sooner_or_later`.
 constexpr Duration latest = std::chrono::seconds{60};
 constexpr Duration fault_sooner_or_later = std::chrono::seconds{2};
 
-/// Far from where anybody begins to look.
+/// Far from the low seeds that users and searches start with.
 constexpr std::uint64_t first_seed = 1'000'000'007;
 
-/// More than this many times the longest wait is no price for a promise.
+/// A change is rejected if it multiplies the longest wait by more than this.
 constexpr std::int64_t most_patience = 3;
 
 void move_instants(Plan& plan, std::uint64_t seed) {
@@ -107,7 +108,7 @@ std::optional<Price> WholeStory::price_of(const std::string& setting, Change cha
     Scenario changed = story_;
     try {
         apply_setting(changed, setting);
-        // There are many second values to try, so one with long trials must not take the budget.
+        // Many second values may be tried, so limit their trials more tightly to save the budget.
         const std::uint64_t growth = change == Change::two_values ? 2 : 20;
         const CappedTrials capped(runner_, 100'000 + growth * before_->events);
         const auto after = run(changed, Until::one_is_worse, {first_seed, seeds});
@@ -123,7 +124,7 @@ std::optional<Price> WholeStory::price_of(const std::string& setting, Change cha
             return reject(more_text("answered twice", price.before.answered_twice,
                                     price.after.answered_twice, seeds));
         if (change != Change::value) {
-            // Its command, which the user pastes next, runs these seeds.
+            // Also check the story's own seeds, which the suggested command will run.
             const Seeds own{1, std::min<std::uint64_t>(story_.seeds, seeds)};
             return run(changed, Until::one_is_worse, own) ? std::optional(price) : std::nullopt;
         }
@@ -133,7 +134,7 @@ std::optional<Price> WholeStory::price_of(const std::string& setting, Change cha
         if (is_much_slower(price) && !is_named) return reject(slower_text(price));
         const char first = setting[setting.find('=') + 1];
         const bool is_amount = first >= '0' && first <= '9';
-        // They are over some day, and what only waits for that repairs nothing.
+        // Faults stop at some time. An amount that only waits until then fixes nothing.
         if (is_amount && after->struck * 100 < before_->struck * 95)
             return reject("it only avoids the faults of the story, of which fewer then fire");
         const Instants instants = is_named ? Instants::as_written : Instants::moved;

@@ -12,8 +12,8 @@
 
 namespace redeliver::scenarios {
 
-/// A case is small, and what keeps its promise may not help the story that it came from. Here a
-/// change is tried in all of that, on seeds that had no part in choosing it.
+/// Tests a change on the whole story, because what fixes a shrunk case may not fix the story that
+/// it came from. The test uses fresh seeds, which played no part in choosing the change.
 class WholeStory {
 public:
     /// `patience` is the size of `budget`. A story with long trials is checked on fewer seeds, so
@@ -21,31 +21,33 @@ public:
     WholeStory(TrialRunner& runner, const Scenario& story, std::string promise, TrialBudget& budget,
                const Patience& patience);
 
-    /// The last two may take longer than the story as it is, and do not depend on luck.
+    /// The kind of change. `two_values` and `redesign` may lengthen waits, and skip the checks for
+    /// fixes that work by lucky timing.
     enum class Change : std::uint8_t { value, two_values, redesign };
-    /// Nothing when the change is no repair there: the promise breaks, or another one that the
-    /// story keeps as it is, or more messages are lost, or more are answered twice against a
-    /// promise, or the longest wait more than triples, or an amount is such that faults come too
-    /// late to strike. Nothing either when the budget has ended.
+    /// Measures the cost of a change. Returns nothing if the budget ends or the change is rejected.
+    /// A change is rejected if the promise still breaks, another promise newly breaks, more
+    /// messages are lost, or more are answered twice in violation of a promise. A single value is
+    /// also rejected if the longest wait more than triples, or if it only keeps the faults from
+    /// firing.
     std::optional<Price> price_of(const std::string& setting, Change change = Change::value);
     /// The trial that has ruled out the last change, if one has.
     const std::optional<Counterexample>& counterexample() const { return counterexample_; }
-    /// Why the last change was ruled out. Nothing if the budget ended, or if it is no valid change.
+    /// Why the last change was ruled out. Empty if the budget ended, or if the change is invalid.
     const std::optional<Rejection>& rejection() const { return rejection_; }
 
 private:
     struct Tally {
         properties::Outcomes outcomes;
-        std::vector<std::string> broken;  ///< Promises, in any seed.
+        std::vector<std::string> broken;  ///< The promises that broke in any seed.
         bool has_held = false;
-        bool has_endless_retry = false;  ///< Of a healthy message.
+        bool has_endless_retry = false;  ///< A healthy message was retried without end.
         std::uint64_t seeds = 0;
-        std::uint64_t violations = 0;  ///< The seeds that break the explained promise.
+        std::uint64_t violations = 0;  ///< How many seeds break the explained promise.
         /// Messages that were answered twice in a trial that breaks a promise. If every promise
         /// holds, the story allows its duplicates.
         std::uint64_t forbidden_duplicates = 0;
-        std::uint64_t events = 0;  ///< Of the longest trial.
-        std::uint64_t struck = 0;  ///< Faults, in all trials.
+        std::uint64_t events = 0;  ///< The events of the longest trial.
+        std::uint64_t struck = 0;  ///< The faults that fired, over all trials.
     };
     enum class Until : std::uint8_t { baseline_is_known, one_is_worse };
     enum class Instants : std::uint8_t { as_written, moved };
@@ -54,10 +56,11 @@ private:
         std::uint64_t count;
         Instants instants = Instants::as_written;
     };
-    /// Nothing when the budget has ended, or one trial was worse and that was the question.
+    /// Runs the seeds and sums their results. Returns nothing if the budget ends, or if `until` is
+    /// `one_is_worse` and a trial rules out the change.
     std::optional<Tally> run(const Scenario& story, Until until, const Seeds& seeds);
     std::nullopt_t reject(std::string reason);
-    /// The verdict which shows that the change is no repair, or null.
+    /// The verdict that rules out the change, or null.
     const PromiseVerdict* worse_verdict(const TrialResult& result) const;
 
     TrialRunner& runner_;

@@ -12,7 +12,7 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// Returns true if a promise that should hold is violated.
+/// Counts one verdict. Returns true if a promise that should hold is violated.
 bool count_verdict(ExploredPromise& promise, std::uint64_t number, const Attempt& attempt,
                    const properties::Verdict& verdict) {
     promise.excused += verdict.excused;
@@ -28,7 +28,8 @@ bool count_verdict(ExploredPromise& promise, std::uint64_t number, const Attempt
     return false;
 }
 
-/// Keeps the finding with the lowest rank, and of those the earliest. A journal stores no plans.
+/// Writes a finding to the journal entry, or merges in the one that is read. The lowest rank wins,
+/// then the earliest attempt. A finding that is read has no plan, because a journal stores none.
 void pass_finding(JournalEntry& entry, std::optional<Finding>& finding) {
     constexpr unsigned attempt_bits = 56;
     std::optional<std::uint64_t> own;
@@ -53,7 +54,7 @@ void count_hits(Exploration& counts, const Attempt& attempt, const TrialResult& 
     }
 }
 
-/// Passes a value by its position in a table, so that only known values can be read.
+/// Writes or reads a value as its index in `table`, so that only known values can be read.
 template <class Table, class Value, class Projection = std::identity>
 Value pass_one_of(JournalEntry& entry, const Table& table, Value value, Projection project = {}) {
     const auto position = std::ranges::find(table, value, project) - table.begin();
@@ -62,7 +63,8 @@ Value pass_one_of(JournalEntry& entry, const Table& table, Value value, Projecti
     return std::invoke(project, table[passed]);
 }
 
-/// `pass_row` gets the key of each row to write, or any key if it has to read one.
+/// Writes or reads the rows of a map. `pass_row` is called once per row: with the row's key when
+/// writing, and with a placeholder key when reading.
 template <class Map, class PassRow>
 void pass_rows(JournalEntry& entry, const Map& map, PassRow pass_row) {
     const std::uint64_t rows = entry.pass(map.size());

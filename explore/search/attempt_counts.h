@@ -8,7 +8,7 @@
 
 namespace redeliver::scenarios {
 
-/// What some attempts of an exploration came to. These add up to the same in any order.
+/// The summed results of some attempts of an exploration. The order of adding does not matter.
 struct AttemptCounts {
     Exploration counts;
     Behaviours behaviours;
@@ -18,9 +18,10 @@ struct AttemptCounts {
     /// `number` counts all attempts of the exploration from 1, and grows from call to call.
     void count(const Scenario& story, std::uint64_t number, const Attempt& attempt,
                const TrialResult& result, std::optional<std::uint64_t> base_behaviour);
-    /// Writes all counts, or adds those of the entry. A finding keeps only its number.
+    /// Writes all counts to `entry`, or adds the entry's counts if it is being read. For a finding,
+    /// only the attempt number and the rank are stored.
     void pass(JournalEntry& entry);
-    /// Moves the counts out, with their behaviours.
+    /// Moves the counts out, after adding the statistics on distinct behaviours.
     Exploration finish();
 };
 

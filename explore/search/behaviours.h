@@ -13,14 +13,14 @@ namespace redeliver::scenarios {
 /// the trials, so the counts of threads and shards add up to that of one loop.
 class Behaviours {
 public:
-    /// The standard error of an estimate is then at most 0.1 %.
+    /// With this limit, the standard error of an estimated count is at most 0.1 %.
     static constexpr std::size_t usual_limit = std::size_t{1} << 21;
 
     explicit Behaviours(std::size_t limit = usual_limit) : limit_(limit) {}
 
     void add(std::uint64_t behaviour, std::uint64_t trial);
     void add(const Behaviours& others);
-    /// Keeps at most one in `weight`, which is a power of two.
+    /// Reduces the sample to about one behaviour in `weight`, which must be a power of two.
     void thin_to(std::uint64_t weight);
 
     /// How many behaviours each kept one stands for. It is 1 while the count is exact.

@@ -21,10 +21,11 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// The seed of the fault-free trial that says where faults can be placed.
+/// The seed of the baseline trial that lists the injection points.
 constexpr std::uint64_t survey_seed = 0;
 
-/// Distinct behaviours that a randomised story must show in 1,000 seeds, and in fewer its share.
+/// A story with random faults must show this many distinct behaviours in 1,000 seeds or more. With
+/// fewer seeds, the minimum is proportionally lower.
 constexpr std::uint64_t least_behaviours = 50;
 
 bool holds_and_reaches(const TrialResult& result, std::size_t promise, const std::string& window) {
@@ -33,8 +34,8 @@ bool holds_and_reaches(const TrialResult& result, std::size_t promise, const std
     return window.empty() || (reached != result.reached.end() && reached->count > 0);
 }
 
-/// A mistake is one only if, under the very same plan, its repaired twin keeps the promise while
-/// the same dangerous window (the first of `reaches`) is reached.
+/// Checks that the story named in `repaired_by` really fixes the mistake. Under the same plan, the
+/// repaired system must keep the promise and still reach the first rare path of `reaches`.
 void check_repair(StoryResult& story, const Scenario& scenario, const SeedCounts& share) {
     if (!scenario.repaired_by) return;
     const auto twin = find_repair(*scenario.repaired_by);
@@ -47,7 +48,7 @@ void check_repair(StoryResult& story, const Scenario& scenario, const SeedCounts
     }
     Scenario repaired = scenario;
     if (const auto setting = repairing_setting(scenario)) {
-        apply_setting(repaired, *setting);  // And all else as it was set.
+        apply_setting(repaired, *setting);  // All other settings keep their values.
     } else {
         repaired.system = twin->system;
         repaired.kind = twin->kind;
@@ -87,14 +88,14 @@ void check_promise(StoryResult& story, const Scenario& scenario, const PromiseRe
     story.surprises.push_back(std::move(report));
 }
 
-/// `; there is no pruner`
+/// A suffix that lists the nodes under `faults.absent`: `; there is no pruner`.
 std::string absent_text(const Scenario& scenario) {
     if (scenario.faults.absent.empty()) return {};
     return fmt::format("; there is no {}", fmt::join(scenario.faults.absent, ", no "));
 }
 
-/// Faults that the story pins, struck in no seed, and would have had they gone on for longer.
-/// Others may be there for the twin of the story, which does what this one does not.
+/// Reports each pinned fault that fired in no seed, but would fire in a longer fault window. Other
+/// unfired faults are fine: they may target a step that only the story's repaired twin takes.
 void check_pinned(StoryResult& story, const Scenario& scenario, const SeedCounts& share) {
     if (std::ranges::count(share.pinned_struck, 0u) == 0) return;
     Scenario longer = scenario;
@@ -115,13 +116,13 @@ void check_pinned(StoryResult& story, const Scenario& scenario, const SeedCounts
                  {}});
 }
 
-/// Whether messages were done, and each took longer than this.
+/// Whether at least one message was answered, and every answered one took longer than `time`.
 bool all_took_longer(const properties::Outcomes& outcomes, Duration time) {
     const auto& answered = outcomes.waits.answered();
     return !answered.empty() && answered.front().waited > time;
 }
 
-/// An operation on messages that never happens while random faults can fire.
+/// Describes an operation on messages that first happens after random faults have ended, if any.
 std::optional<std::string> why_faults_miss_an_operation(const Scenario& scenario) {
     const AddressBook book = TrialRunner().address_book(scenario, survey_seed);
     const Duration until = faults_until(scenario);
@@ -138,7 +139,7 @@ std::optional<std::string> why_faults_miss_an_operation(const Scenario& scenario
 void check(StoryResult& story, const Scenario& scenario, const SeedCounts& share) {
     for (const PromiseResult& promise : story.promises) check_promise(story, scenario, promise);
     if (const auto seed = share.wrong_total_seed) {
-        // Counts are numbers only, so the text comes from running that seed again.
+        // SeedCounts holds only numbers, so rerun the seed to get the text.
         TrialRunner runner;
         const Plan plan = plan_of(runner, scenario, *seed);
         const auto wrong =
@@ -162,7 +163,7 @@ void check(StoryResult& story, const Scenario& scenario, const SeedCounts& share
                                                story.seeds == 1 ? "seed" : "seeds") +
                                        absent_text(scenario),
                                    {}});
-    // The counts of the seeds save the extra trial for nearly all stories.
+    // why_faults_miss_the_work runs an extra trial, so call it only if the counts look suspicious.
     if (story.surprises.empty() &&
         (story.outcomes.unawaited > 0 || all_took_longer(story.outcomes, faults_until(scenario))))
         if (const auto why = why_faults_miss_the_work(scenario))
@@ -197,7 +198,7 @@ AddressBook survey(TrialRunner& runner, const Scenario& scenario) {
 }
 
 std::optional<std::string> why_faults_miss_the_work(const Scenario& scenario) {
-    // Chat, which has no `kind`, begins its work at once.
+    // The chat system (`kind` is null) starts its work at once, so its faults cannot miss it.
     if (scenario.kind == nullptr || scenario.faults.until || scenario.faults.start_until ||
         scenario.faults.random.empty() || !scenario.expect.breaks.empty())
         return {};
@@ -264,7 +265,7 @@ StoryResult run_story(const Scenario& scenario, const CampaignOptions& options) 
     }
     if (story.seeds == options.seeds) {
         check_repair(story, scenario, share);
-    } else {  // What no single seed shows, those that were not tried might have mended.
+    } else {  // The run was interrupted. The remaining seeds might have cleared seedless surprises.
         std::erase_if(story.surprises, [](const SurpriseReport& each) { return !each.seed; });
     }
     story.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();

@@ -48,7 +48,7 @@ std::string sentence_of(const CoveragePoint& unreached) {
 }
 
 std::vector<std::string> design_warnings(const Scenario& story, const Coverage& coverage) {
-    // The other systems have promises about endless retries.
+    // Systems without coverage points have promises about endless retries instead.
     if (coverage.trials.empty()) return {};
     std::vector<std::string> warnings = system_of(story).warnings();
     if (coverage.endless_retries > 0)

@@ -10,11 +10,11 @@ namespace redeliver::scenarios {
 
 class JournalEntry;
 
-/// What some trials have shown of a design, apart from its promises. Counts add up in any order.
+/// Which handlers, steps and branches of a design the trials reached. Counts add up in any order.
 struct Coverage {
-    /// For each of SystemKind::coverage_points, the trials that reached it.
+    /// For each of SystemKind::coverage_points, how many trials reached it.
     std::vector<std::uint64_t> trials = {};
-    /// The trials that ended while a message was retried without end.
+    /// How many trials ended while a message was still being retried without limit.
     std::uint64_t endless_retries = 0;
 
     static Coverage of(const Scenario& story);
@@ -26,11 +26,12 @@ struct Coverage {
 /// The points that no trial has reached, apart from those in `expect.unreached`. If a branch never
 /// ran, its steps are not listed too.
 std::vector<CoveragePoint> unreached_points(const Scenario& story, const Coverage& coverage);
+/// Describes an unreached point, for example:
 /// `the handler reaper never ran: no step gives a row the status 'pendng'`
 std::string sentence_of(const CoveragePoint& unreached);
-/// What a reader should know although it changes no verdict. It leaves out the unreached points.
+/// Warnings about the design that change no verdict. Unreached points are not included.
 std::vector<std::string> design_warnings(const Scenario& story, const Coverage& coverage);
-/// The warnings, and then the unreached points, for trials that need not reach them.
+/// design_warnings, followed by the unreached points. For runs that need not reach every point.
 std::vector<std::string> design_notes(const Scenario& story, const Coverage& coverage);
 
 }  // namespace redeliver::scenarios

@@ -10,7 +10,7 @@ bool is_server(const Scenario& story, const std::string& target) {
     if (target.empty()) return false;
     const std::vector<Member> members = system_of(story).members(story);
     const auto member = std::ranges::find(members, target, &Member::name);
-    // A selector, such as `leader`, is no member, and always means a server.
+    // A target that is not a member is a selector, such as `leader`, and always means a server.
     return member == members.end() || member->part != nullptr || member->role == Role::service;
 }
 
@@ -34,7 +34,8 @@ Plainness plainness_of(const Scenario& story, const sim::Fault& fault) {
 
 std::uint8_t example_rank(const Scenario& story, const Attempt& attempt, const TrialResult& result,
                           const properties::Verdict& verdict) {
-    // A failover can forget a run whose user then retries, and gets a reply under another id.
+    // A user may not notice a violation: a failover forgets a message, but the user retries and
+    // gets a reply under another id.
     const bool is_unnoticed =
         verdict.breach == properties::Breach::owed && result.outcomes.lost == 0;
     Plainness plainness = Plainness::no_fault;

@@ -8,7 +8,7 @@
 
 namespace redeliver::scenarios {
 
-/// How easy a fault is to picture, the easiest first.
+/// How easy a fault is for a reader to understand, the easiest first.
 enum class Plainness : std::uint8_t {
     no_fault,
     crash_between_steps,
@@ -28,11 +28,10 @@ Plainness plainness_of(const Scenario& story, const sim::Fault& fault);
 /// Whether the target of a fault is a broker, a database or a service.
 bool is_server(const Scenario& story, const std::string& target);
 
-/// How well a trial shows a violation. The trial with the lowest rank becomes the example.
-///
-/// A trial in which a user loses something comes before any other. Then the plainest fault wins.
+/// Ranks a violating trial as an example to show. The trial with the lowest rank is chosen.
+/// A trial in which a user loses something comes before any other. Then the simplest fault wins.
 /// For example, a crash before `ack` comes before a partition during a poll that has the same
-/// result. Strategies that draw whole plans rank them alike, because shrinking simplifies those.
+/// result. Random plans all count as equally simple, because shrinking simplifies them later.
 std::uint8_t example_rank(const Scenario& story, const Attempt& attempt, const TrialResult& result,
                           const properties::Verdict& verdict);
 

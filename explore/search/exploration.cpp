@@ -22,7 +22,8 @@ struct Batch {
     std::vector<Attempt> attempts = {};
     std::uint64_t before = 0;  ///< The number of earlier attempts.
     std::uint64_t block = 0;
-    /// False if it is in a journal or another shard's, and runs only for the strategy to learn.
+    /// False for a batch that is in the journal already or belongs to another shard. Such a batch
+    /// is not counted, and runs only so that the strategy can learn from it.
     bool counts = true;
 };
 
@@ -50,7 +51,7 @@ public:
     Exploration run() {
         try {
             while (!is_out_of_time() && run_batch()) {}
-            // Fewer attempts than the command asks for might pass.
+            // A merge must cover every attempt. With some missing, the story might wrongly pass.
             if (options_.journal && options_.journal->is_merge() && tried() != taken_)
                 throw BadJournalEntry();
         } catch (const Interrupted&) {  // NOLINT(bugprone-empty-catch): earlier batches count.
@@ -59,7 +60,7 @@ public:
         write_journal();
         Exploration result = sum_.finish();
         result.scope = strategy_.scope();
-        // A strategy is at its end when all is taken, which an interruption may have left untried.
+        // The strategy may have handed out all its attempts, but an interruption left some unrun.
         if (result.tried < taken_ && result.scope.end == Scope::End::reached)
             result.scope.end = Scope::End::ahead;
         result.seconds = elapsed();
@@ -67,7 +68,7 @@ public:
     }
 
 private:
-    /// False when the strategy has no more.
+    /// Runs the next batch. Returns false when no attempts are left.
     bool run_batch() {
         Batch taken = ahead_.attempts.empty() ? next_batch() : std::exchange(ahead_, {});
         std::vector<Attempt>& batch = taken.attempts;
@@ -75,7 +76,7 @@ private:
         const std::vector<std::size_t> order = order_of(batch);
         const Level level = strategy_.level();
         std::vector<TrialResult> results(batch.size());
-        std::vector<std::uint8_t> has_run(batch.size());  // Bytes, which threads write apart.
+        std::vector<std::uint8_t> has_run(batch.size());  // Not bool: threads write concurrently.
         const auto run_one = [&](std::size_t thread, std::uint64_t at) {
             if (taken.before + at > 0 && is_out_of_time()) return;
             has_run[order[at]] = 1;
@@ -85,7 +86,7 @@ private:
         };
         pool_.run(batch.size(), run_one, [this] {
             count_last_batch();
-            // Only what will be run is taken, and a clock does not tell that beforehand.
+            // Prefetch the next batch, unless it depends on results or a time limit may cancel it.
             if (!strategy_.adapts() && !options_.seconds) ahead_ = next_batch();
         });
         results_ = std::move(results);
@@ -98,7 +99,8 @@ private:
         return true;
     }
 
-    /// Attempts of one checkpoint follow each other, so that it stays in the processor's cache.
+    /// The order in which to run a batch. Attempts that share a checkpoint run consecutively, so
+    /// that the checkpoint stays in the CPU cache.
     std::vector<std::size_t> order_of(const std::vector<Attempt>& batch) const {
         const SystemKind& system = system_of(strategy_.scenario());
         std::vector<std::size_t> order(batch.size());
@@ -166,7 +168,7 @@ private:
         }
     }
 
-    /// Gives findings from the journal their plans, which it does not store.
+    /// Fills in the seeds and plans of findings read from the journal, which does not store them.
     void restore_findings(const Batch& batch) {
         for (ExploredPromise& promise : sum_.counts.promises)
             for (std::optional<Finding>* const kept : {&promise.first, &promise.example}) {
@@ -206,14 +208,14 @@ private:
     std::vector<std::optional<TrialSeries>> series_;  // For each thread.
     ThreadPool pool_;
     AttemptCounts sum_;
-    AttemptCounts unwritten_;          // What the journal still lacks,
-    std::uint64_t unwritten_end_ = 0;  // and this shard's next block after it.
-    std::uint64_t taken_ = 0;          // Attempts, from the strategy.
-    std::uint64_t blocks_ = 0;         // The same in batches.
+    AttemptCounts unwritten_;          // Counts that are not yet written to the journal.
+    std::uint64_t unwritten_end_ = 0;  // This shard's next block after those in `unwritten_`.
+    std::uint64_t taken_ = 0;          // How many attempts were taken from the strategy.
+    std::uint64_t blocks_ = 0;         // How many batches were taken from the strategy.
     std::uint64_t next_to_count_ = 0;
     std::uint64_t stride_ = 1;
-    Batch ahead_;      // The next batch, where it was taken while this one ran.
-    Batch uncounted_;  // The last batch: it is counted while the next one runs.
+    Batch ahead_;      // The next batch, if it was prefetched while the current one ran.
+    Batch uncounted_;  // The previous batch, which is counted while the next one runs.
     std::vector<TrialResult> results_;
     Clock::time_point began_ = Clock::now();
 };

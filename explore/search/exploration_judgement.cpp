@@ -15,7 +15,7 @@ namespace {
 using sim::counted;
 using sim::grouped;
 
-/// Gathers what is to be said, and the worst of what it means.
+/// Builds an ExplorationJudgement: collects the sentences and keeps the worst outcome.
 class Bench {
 public:
     Bench(const Scenario& story, const Exploration& result, std::uint64_t minimum_hits)
@@ -53,7 +53,8 @@ private:
     }
 
     void judge_coverage(FaultChoice faults) {
-        // Beside a failure or a search that was cut short, a missed branch is no further verdict.
+        // Unreached points are only notes if the search was narrowed, failed, was cut short, or has
+        // already shown the expected violations.
         if (faults == FaultChoice::narrowed || judgement_.outcome == Conclusion::wrong ||
             result_.scope.end == Scope::End::ahead || is_shown()) {
             judgement_.notes = design_notes(story_, result_.coverage);
@@ -62,14 +63,14 @@ private:
         judgement_.notes = design_warnings(story_, result_.coverage);
         for (const CoveragePoint& point : unreached_points(story_, result_.coverage)) {
             doubt(sentence_of(point));
-            // A misspelt name is to be corrected, and not listed as expected.
+            // A misspelt name should be corrected, so do not suggest it for `expect.unreached`.
             if (point.mistake.empty()) judgement_.unreached.push_back(point.path);
             judgement_.needs_two_faults |= point.needs_two_faults && result_.scope.faults == 1;
         }
     }
 
     bool uses_own_faults() const { return result_.scope.strikes == Scope::Strikes::of_story; }
-    /// A story that only lists `breaks` needs no further trial once those have broken.
+    /// Whether the story lists only `breaks` and all have broken, so no more trials are needed.
     bool is_shown() const {
         return !story_.expect.breaks.empty() && to_hold(story_).empty() &&
                std::ranges::none_of(result_.promises, [](const ExploredPromise& promise) {
@@ -77,7 +78,7 @@ private:
                });
     }
 
-    // Not by moving a string: GCC 12 then gives false warnings about array bounds.
+    // Takes a string_view, because moving a string makes GCC 12 warn falsely about array bounds.
     void say(std::string_view sentence) { judgement_.sentences.emplace_back(sentence); }
     void add_problem(Conclusion outcome, std::string_view sentence, std::string_view promise) {
         if (judgement_.outcome != Conclusion::wrong) judgement_.outcome = outcome;

@@ -8,14 +8,14 @@
 
 namespace redeliver::scenarios {
 
-/// How an exploration did against its story. A promise under `holds` must hold in every trial,
-/// whatever is under `breaks`.
+/// The result of checking an exploration against what its story expects. A promise under `holds`
+/// must hold in every trial, even if the story lists others under `breaks`.
 struct ExplorationJudgement {
     using Outcome = Conclusion;
     /// One reason why the outcome is not as expected.
     struct Problem {
         Outcome outcome;
-        std::string_view promise;  ///< Empty if it is about the whole search.
+        std::string_view promise;  ///< Empty if the problem concerns the whole search.
         std::string sentence;
     };
 
@@ -23,22 +23,26 @@ struct ExplorationJudgement {
     /// One sentence each: the problems, and what broke as expected.
     std::vector<std::string> sentences;
     std::vector<Problem> problems = {};
-    /// What does not bear on the outcome.
+    /// Remarks that do not affect the outcome.
     std::vector<std::string> notes = {};
-    /// The paths of the coverage points that make it inconclusive, and show no mistake.
+    /// The paths of unreached coverage points that make the outcome inconclusive. Points that an
+    /// evident mistake explains, such as a misspelt name, are left out.
     std::vector<std::string> unreached = {};
-    bool needs_two_faults = false;  ///< To reach one of those.
+    /// Reaching some unreached point takes two faults in one trial.
+    bool needs_two_faults = false;
 };
 
-/// With only some kinds of fault, a branch that never ran is a note, and leaves the outcome alone.
+/// Whether the search used all kinds of fault. If it was `narrowed` to some, a branch that never
+/// ran is only a note and does not change the outcome.
 enum class FaultChoice : std::uint8_t { narrowed, all };
 
-/// `minimum_hits` is how many effective hits every kind of fault needs at every phase.
+/// Checks an exploration against its story. Every kind of fault must have changed the state at
+/// least `minimum_hits` times in every phase.
 ExplorationJudgement judge(const Scenario& story, const Exploration& result,
                            std::uint64_t minimum_hits, FaultChoice faults = FaultChoice::narrowed);
 
-/// A sentence for each kind and phase that had fewer effective hits, or that there were none to
-/// count.
+/// Returns a sentence for each fault kind and phase with fewer than `least` effective hits (faults
+/// that changed the state). If the story has no random faults, one sentence says so.
 std::vector<std::string> too_few_hits(const Exploration& result, std::uint64_t least);
 
 }  // namespace redeliver::scenarios

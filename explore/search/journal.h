@@ -11,7 +11,7 @@
 
 namespace redeliver::scenarios {
 
-/// A journal holds numbers that this program cannot have written.
+/// Thrown when a journal holds numbers that this program cannot have written.
 class BadJournalEntry : public std::runtime_error {
 public:
     BadJournalEntry() : std::runtime_error("its counts do not fit the story") {}
@@ -30,11 +30,12 @@ public:
     bool is_read() const { return is_read_; }
     const std::vector<std::uint64_t>& numbers() const { return numbers_; }
 
-    /// Writes `number` and returns it, or returns the next number. Throws BadJournalEntry.
+    /// When writing, appends `number` and returns it. When reading, returns the next stored number,
+    /// or throws BadJournalEntry if there is none.
     std::uint64_t pass(std::uint64_t number);
-    /// Writes `count`, or adds to it.
+    /// When writing, appends `count`. When reading, adds the stored number to `count`.
     void sum(std::uint64_t& count);
-    /// Writes `number`, or lowers it.
+    /// When writing, appends `number`. When reading, keeps the lower of it and the stored number.
     void least(std::optional<std::uint64_t>& number);
     void sum(Behaviours& behaviours);
 
@@ -44,11 +45,10 @@ private:
     bool is_read_ = false;
 };
 
-/// What has been done of the trials of one story, and what is left for this process.
-///
-/// Trials are numbered and cut into blocks. A process runs the blocks `next_block()`,
-/// `next_block() + stride()` and so on, and adds their counts to those in the journal. A new shard
-/// has no entries yet, and a merge has all entries and no block left.
+/// Records which trials of a story are done, and which are left for this process.
+/// Trials are numbered and cut into blocks. A process runs the blocks `next_block()`, `next_block()
+/// + stride()` and so on, and adds their counts to those in the journal. A new shard has no entries
+/// yet, and a merge has all entries and no block left.
 class Journal {
 public:
     static constexpr std::uint64_t no_block = ~std::uint64_t{0};

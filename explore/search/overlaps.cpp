@@ -22,7 +22,8 @@ constexpr std::string_view take_lock = "SET NX";
 constexpr std::size_t fewest_seeds = 4;
 constexpr std::size_t fewest_trials = 128;
 
-/// The gaps between two arrivals at which one shared operation of each message comes at once.
+/// The gaps between two arrivals that make a shared operation of one message coincide with a shared
+/// operation of the other.
 std::set<Duration> gaps_in(const Recording& recording, const std::vector<std::string>& shared) {
     std::map<sim::Subject, std::vector<sim::Instant>> times;
     for (const sim::Step& step : recording.steps)
@@ -52,9 +53,9 @@ std::vector<std::pair<std::size_t, std::size_t>> pairs_in(const std::vector<Mess
     return pairs;
 }
 
-/// A pause alone may not show that a lock is unsafe, because the waiting message need not come back
-/// before the holder wakes up. So the first message of the pair pauses before each step after its
-/// lock, and the second one arrives as that lock expires.
+/// Adds trials in which a lock expires while it is held. The pair's first message pauses before one
+/// of the steps after taking the lock, and the second arrives just as the lock expires. A pause
+/// alone may show nothing, because the waiting message need not retry before the holder wakes up.
 void add_expired_locks(const Attempt& overlap, std::pair<std::size_t, std::size_t> pair,
                        const Recording& recording, Duration expiry,
                        std::vector<Attempt>& attempts) {
@@ -85,7 +86,7 @@ std::vector<Attempt> overlaps_of(const Scenario& scenario, std::vector<Message> 
     const std::vector<std::string> shared = system_of(scenario).shared_operations();
     if (shared.empty() || messages.size() < 2) return {};
     std::ranges::stable_sort(messages, {}, &Message::at);
-    // Generated messages get their sessions at random, so another seed would have such a pair.
+    // If no two generated messages share a session, make a pair. Another seed would have one.
     if (pairs_in(messages).empty() && scenario.workload.messages.empty())
         messages[1].session = messages[0].session;
     const auto pairs = pairs_in(messages);

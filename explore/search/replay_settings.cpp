@@ -9,7 +9,7 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// JSON without the blanks that files have for their readers.
+/// Prints JSON on one line, without spaces outside of strings.
 std::string without_blanks(const json::Value& value) {
     std::string text;
     bool in_quotes = false;
@@ -33,7 +33,7 @@ std::vector<std::string> settings_to_replay(const Finding& finding, const Scenar
     const json::Value plan = writer.take();
 
     std::vector<std::string> settings;
-    // In one setting, because the messages that a workload names must be among its own.
+    // Replace the workload in one setting: it may only refer to messages that it contains.
     if (finding.plan.messages != draw_messages(story, finding.seed))
         settings.push_back(fmt::format(R"(workload={{"runs":0,"messages":{}}})",
                                        without_blanks(*plan.find("messages"))));

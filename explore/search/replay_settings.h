@@ -7,7 +7,7 @@
 
 namespace redeliver::scenarios {
 
-/// The arguments of `--set` with which the story and the finding's seed give the finding's trial.
+/// The `--set` arguments that make the story, run with the finding's seed, reproduce the finding.
 std::vector<std::string> settings_to_replay(const Finding& finding, const Scenario& story,
                                             const Strategy& strategy);
 

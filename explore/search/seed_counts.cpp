@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::uint64_t seeds_per_block = 64;
 
-/// Violating seeds after which a repair that was never seen to help counts as none.
+/// How many violating seeds are kept to check a story's repair. It must help in one of them.
 constexpr std::size_t repair_attempts = 20;
 
 void keep_least(std::optional<std::uint64_t>& least, std::optional<std::uint64_t> candidate) {
@@ -56,8 +56,8 @@ void pass_outcomes(properties::Outcomes& outcomes, JournalEntry& entry) {
     outcomes.waits = std::move(waits);
 }
 
-/// Adds up blocks that threads finish in any order. A journal gets them in their own order, so that
-/// one number says what is done.
+/// Sums the blocks that threads finish in any order. The journal receives them in block order, so
+/// that one block number says how far the run has got.
 class BlockSum {
 public:
     BlockSum(const Scenario& scenario, Journal* journal)
@@ -72,7 +72,7 @@ public:
         });
     }
 
-    /// Returns the number of seeds so far. A block that is not whole never reaches the journal.
+    /// Returns the number of seeds so far. An incomplete block is never written to the journal.
     std::uint64_t add(std::uint64_t block, SeedCounts counts, bool is_whole) {
         const std::lock_guard lock(mutex_);
         if (journal_ == nullptr) {
@@ -238,7 +238,8 @@ SeedCounts run_seeds(const Scenario& story, const CampaignOptions& options) {
             : trials(scenario, attend), planner(scenario, book) {}
     };
     Scenario scenario = story;
-    // Otherwise it is looked for among all messages, for each place of each fault.
+    // Compute the fault window once. Otherwise every injection point would scan all messages for
+    // it.
     freeze_fault_window(scenario);
     const std::uint32_t jobs = system_of(scenario).runs_in_threads() ? options.jobs : 1;
     const std::uint64_t blocks = (options.seeds - 1) / seeds_per_block + 1;

@@ -9,7 +9,7 @@
 
 namespace redeliver::scenarios {
 
-/// What some seeds of a story came to. These add up to the same in any order.
+/// The summed results of some seeds of a story. The order of adding does not matter.
 struct SeedCounts {
     std::uint64_t seeds = 0;
     std::uint64_t fingerprint = 0;
@@ -20,10 +20,10 @@ struct SeedCounts {
     properties::Outcomes outcomes;
     std::uint64_t faults = 0;
     std::uint64_t faults_struck = 0;
-    std::uint64_t faults_cut_short = 0;  ///< By `faults.until`.
-    /// For each fault that the story pins, the seeds in which it fired.
+    std::uint64_t faults_cut_short = 0;  ///< Faults that `faults.until` ended early.
+    /// For each pinned fault of the story, the number of seeds in which it fired.
     std::vector<std::uint64_t> pinned_struck;
-    /// For each kind under `faults.random`, in the order of that map, the faults that fired.
+    /// For each kind under `faults.random`, in the order of that map, how many faults fired.
     std::vector<std::uint64_t> random_fired;
     std::optional<std::uint64_t> wrong_total_seed;
     std::optional<std::uint64_t> inconclusive_seed;
@@ -39,10 +39,10 @@ struct SeedCounts {
     void pass(JournalEntry& entry);
 };
 
-/// Runs the seeds, in blocks of 64. An interruption leaves the counts of those that are done.
+/// Runs the seeds in blocks of 64. If interrupted, returns the counts of the finished seeds.
 SeedCounts run_seeds(const Scenario& story, const CampaignOptions& options);
 
-/// The first total of a trial that is not what the story expects.
+/// Reports the first total of a trial that differs from what the story expects.
 std::optional<SurpriseReport> wrong_total(const Scenario& scenario, const TrialResult& result,
                                           std::uint64_t seed);
 

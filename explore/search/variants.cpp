@@ -16,19 +16,19 @@ bool targets_server(const VariantInfo& info) {
     return info.victim == Victim::server || info.victim == Victim::operated;
 }
 
-/// Whether it is a pause that takes its length from SystemKind::longest_timer.
+/// Whether the variant is a pause that takes its length from SystemKind::longest_timer.
 bool outlasts_timer(FaultVariant variant) {
     const FaultInfo& kind = info_of(kind_of(variant));
     return kind.placement == model::Placement::never && kind.written_as == "pause";
 }
 
-/// With a little time for the steps that the timer starts. Zero if there is no timer.
+/// The system's longest timer, plus 5 s for the steps that it triggers. Zero if there is no timer.
 Duration past_timer(const Scenario& scenario) {
     const Duration timer = system_of(scenario).longest_timer();
     return timer == 0s ? timer : timer + 5s;
 }
 
-/// The selector itself if the system has it, and otherwise the first that starts with it.
+/// The fault's selector if the system has it, or else the first of the form `selector:...`.
 std::string selector_for(const FaultInfo& info, const Scenario& scenario) {
     const std::vector<std::string> all = system_of(scenario).selectors(scenario);
     if (std::ranges::count(all, info.selector) > 0) return std::string(info.selector);
@@ -52,7 +52,8 @@ std::vector<FaultVariant> variants_of(const SystemKind& system) {
 std::vector<FaultVariant> variants_of(const Scenario& scenario) {
     std::vector<FaultVariant> all = variants_of(system_of(scenario));
     if (past_timer(scenario) == 0s) std::erase_if(all, outlasts_timer);
-    // Clients reconnect all the while that a server pauses, and a day of that takes minutes to run.
+    // Clients keep reconnecting while a server is paused, and simulating a day of that takes
+    // minutes.
     if (past_timer(scenario) > 2h)
         std::erase_if(all, [](FaultVariant each) {
             return outlasts_timer(each) && targets_server(info_of(each));
@@ -99,7 +100,8 @@ sim::Fault fault_at(const Site& site, Point point, FaultVariant variant, const S
     const sim::NodeId worker = model::is_worker(site.role)
                                    ? site.performer
                                    : std::min(texts.first(Role::worker),
-                                              texts.first(Role::actor));  // None is the largest.
+                                              // NodeId::none is the largest id.
+                                              texts.first(Role::actor));
 
     model::Measures measures{.lasts = outlasts_timer(variant) ? past_timer(scenario)
                                                               : scenario.faults.longest};

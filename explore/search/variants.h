@@ -11,23 +11,25 @@
 /// Which variants of faults a search tries, and where.
 namespace redeliver::scenarios {
 
-/// Those that are tried when none is named: without leases, none that is about these.
+/// The fault variants that a search tries by default. Variants that need a lease or a timer are
+/// left out if the system has none.
 std::vector<FaultVariant> variants_of(const Scenario& scenario);
-/// Those that suit the system with some settings. To tell them runs none of its code.
+/// The fault variants that apply to the system under some settings. Runs none of the system's
+/// simulated code.
 std::vector<FaultVariant> variants_of(const SystemKind& system);
 
 /// The points of an operation at which a fault can be injected.
 std::span<const sim::Point> points_of(Site::What what);
 
-/// Whether this can happen there at all, whatever comes of it.
+/// Whether the variant can be injected at this point of the site, even if it has no effect there.
 bool applies(FaultVariant variant, const Site& site, sim::Point point);
 
-/// The fault itself: at this site of a trial, with the lengths that the scenario asks for.
-/// `texts` reads the numbers of the site.
+/// Builds the fault that injects `variant` at this point of the site, with lengths taken from the
+/// scenario. `texts` maps the site's numeric ids to names.
 sim::Fault fault_at(const Site& site, sim::Point point, FaultVariant variant,
                     const Scenario& scenario, const Recording& texts);
 
-/// For how long the longest of them lasts.
+/// The duration of the longest fault variant in this scenario.
 Duration longest_variant(const Scenario& scenario);
 
 }  // namespace redeliver::scenarios

@@ -13,7 +13,7 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// A larger case has more steps than an explanation has trials.
+/// A case with more messages has more steps than an explanation's budget has trials.
 constexpr std::size_t most_messages = 4;
 constexpr std::size_t most_candidates = 400;
 
@@ -32,7 +32,7 @@ bool is_pinned(const Scenario& story, const sim::Fault& fault) {
     });
 }
 
-/// The faults at the steps of messages that are plainer than `limit`.
+/// All faults at the steps of messages that are simpler than `limit`.
 std::multimap<Plainness, sim::Fault> faults_under(Plainness limit, const Scenario& story,
                                                   const Recording& recording) {
     std::multimap<Plainness, sim::Fault> all;

@@ -23,7 +23,7 @@ constexpr std::string_view range_mark = "..";
     throw BadInput({.file = fmt::format("--vary {}", printable(written, 80))}, message);
 }
 
-/// Splits at commas that stand in no list, object or text.
+/// Splits at commas that are outside of lists, objects and quoted strings.
 std::vector<std::string> listed_values(std::string_view text) {
     std::vector<std::string> values(1);
     int depth = 0;
@@ -49,7 +49,7 @@ std::optional<std::int64_t> whole_number(std::string_view text) {
     return number;
 }
 
-/// Numbers as people choose them: 1, 2, 3, 5, 10, 20, 30, 50, …
+/// Round numbers up to `last`: 1, 2, 3, 5, 10, 20, 30, 50, …
 std::vector<std::int64_t> round_numbers(std::int64_t last) {
     std::vector<std::int64_t> all;
     for (std::int64_t unit = 1; unit <= last; unit *= 10) {
@@ -60,7 +60,7 @@ std::vector<std::int64_t> round_numbers(std::int64_t last) {
     return all;
 }
 
-/// And times: 1s, 2s, 3s, 5s, 10s, 15s, 20s, 30s, 45s, 1m, …
+/// Round durations, in microseconds: …, 1s, 2s, 3s, 5s, 10s, 15s, 20s, 30s, 45s, 1m, …
 std::vector<std::int64_t> round_times(std::int64_t last) {
     constexpr std::int64_t second = 1'000'000;
     constexpr std::int64_t minute = 60 * second;
@@ -91,7 +91,7 @@ std::vector<std::string> values_between(std::string_view written, std::string_vi
         refuse_axis(written, fmt::format("found a range that ends before it begins; write {}..{}",
                                          printable(last, 40), printable(first, 40)));
     };
-    // Of a rate, such as 1/s..40/s, the numbers vary.
+    // In a range of rates, such as 1/s..40/s, the number varies and the unit stays.
     const std::string_view unit = last.substr(std::min(last.find('/'), last.size()));
     const auto least = first.ends_with(unit)
                            ? whole_number(first.substr(0, first.size() - unit.size()))

@@ -30,11 +30,12 @@ constexpr std::array all_measures = {
     MeasureInfo{Measure::repeated_deliveries, "repeated_deliveries", "redelivered", Unit::messages},
     MeasureInfo{Measure::rebalances, "rebalances", "rebalances", Unit::entries}};
 
-/// Where faults are drawn, each share begins with a trial that says where they can strike.
+/// Seeds run in chunks of this size. With random faults, each chunk costs one extra baseline trial
+/// to find the injection points.
 constexpr std::uint64_t seeds_per_turn = 16;
 
-/// Several times what a message takes, so that a system which never catches up does not keep
-/// everybody waiting.
+/// The event limit of one trial: several times what its messages need. It stops a system that never
+/// catches up from stalling the sweep.
 std::uint64_t most_events(const Scenario& story) {
     return 1'000'000 + 2'000 * message_count(story);
 }
@@ -48,7 +49,7 @@ Reading wait_of(const Measurement& measurement, const properties::Waits& waits,
     return {.is = measurement.cut_short > 0 ? Reading::Is::cut : Reading::Is::never};
 }
 
-/// What a trial owed when it was cut short is late, and perhaps not lost.
+/// The number of lost messages. Unknown if a trial was cut short, as they may only have been late.
 Reading losses_in(const Measurement& measurement) {
     const std::uint64_t lost = measurement.outcomes.lost;
     if (measurement.outcomes.unawaited > 0) return {.is = Reading::Is::unseen};
@@ -56,7 +57,8 @@ Reading losses_in(const Measurement& measurement) {
     return known(lost);
 }
 
-/// The longest of all trials. A trial that was cut short might have published more messages.
+/// The longest drain time of all trials. Unknown if a trial was cut short, because it might have
+/// published more messages.
 Reading drain_time_in(const Measurement& measurement) {
     if (measurement.cut_short > 0) return {.is = Reading::Is::cut};
     return wait_of(measurement, measurement.strain.drains, 100);
@@ -83,7 +85,8 @@ void run_seeds(TrialRunner& runner, Scenario story, const Seeds& seeds, const Wo
                const std::function<void(std::uint64_t seed, const TrialResult& result,
                                         const properties::Strain& seen)>& told) {
     const AddressBook book = survey(runner, story);
-    // Otherwise it is looked for among all messages, for each place of each fault.
+    // Compute the fault window once. Otherwise every injection point would scan all messages for
+    // it.
     freeze_fault_window(story);
     const CappedTrials capped(runner, most_events(story));
     for (std::uint64_t seed = seeds.first; seed < seeds.first + seeds.count; ++seed) {

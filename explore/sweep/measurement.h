@@ -16,10 +16,10 @@
 
 namespace redeliver::scenarios {
 
-/// What some seeds of a story came to.
+/// The metrics of a story, summed over some seeds.
 struct Measurement {
     std::uint64_t seeds = 0;
-    /// Trials that a cap ended: nobody knows what would have become of what they still owed.
+    /// Trials that hit a step or time limit. The outcome of their unfinished messages is unknown.
     std::uint64_t cut_short = 0;
     /// The sum modulo 2^64 of hash(seed, fingerprint).
     std::uint64_t fingerprint = 0;
@@ -36,7 +36,7 @@ struct Measurement {
     std::optional<std::string> first_broken(const std::vector<std::string>& promises) const;
 };
 
-/// What can be read off a measurement.
+/// The metrics that a Measurement provides.
 enum class Measure : std::uint8_t {
     lost,
     answered_twice,
@@ -54,26 +54,26 @@ enum class Measure : std::uint8_t {
 
 struct MeasureInfo {
     Measure measure;
-    std::string_view name;     ///< `wait_p99`, as conditions and documents have it.
-    std::string_view heading;  ///< Of a column.
+    std::string_view name;     ///< `wait_p99`, as written in conditions and JSON documents.
+    std::string_view heading;  ///< The column heading in a table.
     enum class Unit : std::uint8_t {
-        messages,  ///< of all that there were
-        entries,   ///< at a time
+        messages,  ///< a count out of all messages
+        entries,   ///< a plain count, such as the length of a queue
         time
     } unit;
 };
 
-/// All of them, in their order.
+/// All measures, in the order of the enum.
 std::span<const MeasureInfo> measures();
 const MeasureInfo& info_of(Measure measure);
 
-/// A number, microseconds, or why there is none.
+/// The value of one measure (a count, or microseconds), or the reason why it has none.
 struct Reading {
     enum class Is : std::uint8_t {
         known,
-        never,   ///< it takes for ever: of those that it is about, too many never come to it
-        unseen,  ///< nothing happened that would show it
-        cut      ///< trials were cut short before it could be seen
+        never,   ///< infinite: too many messages never finish for this percentile to exist
+        unseen,  ///< nothing happened that could be measured
+        cut      ///< unknown, because trials were cut short
     } is = Is::known;
     std::int64_t amount = 0;
 
@@ -89,17 +89,19 @@ struct Seeds {
     std::uint64_t count = 1;
 };
 
-/// So many seeds of each of these stories, which are made when their turn comes. All get some seeds
-/// before any gets more, so that an interrupted measurement is one of all.
+/// The result of measure_all: one Measurement for each story. `is_complete` is false if the run was
+/// interrupted.
 struct Measured {
     std::vector<Measurement> each;
     bool is_complete = true;
 };
-/// With Level::ledger, the promises are checked too.
+/// Measures the seeds of each story, calling `story` to build it when needed. Every story gets some
+/// seeds before any gets more, so an interrupted run covers them evenly. With Level::ledger, the
+/// promises are checked too.
 Measured measure_all(std::size_t stories, const std::function<Scenario(std::size_t)>& story,
                      const Seeds& seeds, const Workforce& workforce, Level level = Level::outcomes);
 
-/// Of one trial.
+/// The number of messages in one trial of the story, at least 1.
 std::uint64_t message_count(const Scenario& story);
 
 }  // namespace redeliver::scenarios

@@ -28,7 +28,7 @@ void compare(const std::map<std::string, std::uint64_t>& expected, const std::ve
                            fmt::format("expected {}, found {}", value, found)});
 }
 
-/// What one check finds wrong.
+/// Lists the values of one check that differ from the expected ones.
 std::vector<Objection> objections(const Check& check, const Checked& checked, std::size_t number) {
     std::vector<Objection> all;
     const std::string whose = fmt::format(" of check {}", number);

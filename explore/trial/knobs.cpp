@@ -33,7 +33,7 @@ std::optional<Knob> knob_of(std::string path, const json::Value& value,
     return Knob{Knob::Kind::word, std::move(path), value.text, known->words};
 }
 
-/// Of a redeliver::System or a pipeline, which list all their settings with their values.
+/// The knobs of a redeliver::System or a pipeline. Both declare all their settings and defaults.
 std::vector<Knob> declared_knobs(const Scenario& scenario) {
     std::vector<Knob> knobs;
     for (const Setting& setting : scenario.kind->settings(scenario)) {

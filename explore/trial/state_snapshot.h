@@ -5,7 +5,7 @@
 #include "explore/trial/trial_result.h"
 #include "scenarios/story/system_kind.h"
 
-/// What the servers of a trial hold, at one step or at one after the other.
+/// Snapshots of the servers' tables in a trial, at one step or over a range of steps.
 namespace redeliver::scenarios {
 
 /// The state before and after one step, to mark what it changed.
@@ -13,14 +13,14 @@ struct StateChange {
     StateSnapshot before;
     StateSnapshot after;
     sim::Step step;
-    Recording texts;  ///< Without steps.
+    Recording texts;  ///< The names needed to print `step`. Its list of steps is empty.
 };
 
-/// Is shown the tables at one step. False: no more of them.
+/// Receives the tables at one step. Returns false to stop the iteration.
 using StateVisitor = std::function<bool(const StateSnapshot&)>;
 
-/// The tables of one trial, which are shown from a first to a last step and never kept: see
-/// TrialRunner::visit_states.
+/// Passes the tables of one trial to a visitor, from step `first` to step `last`, without storing
+/// them. See TrialRunner::visit_states.
 using States =
     std::function<void(sim::StepNumber first, sim::StepNumber last, const StateVisitor&)>;
 

@@ -11,16 +11,17 @@
 
 namespace redeliver::scenarios {
 
-/// The one loop that runs trials on threads. The caller's thread is number 0. The others stay from
-/// batch to batch, so what is kept under a thread's number is only ever used by that thread.
+/// Runs batches of trials in parallel. The calling thread is thread 0. The other threads are reused
+/// for every batch, so state indexed by thread number is only ever used by one thread.
 class ThreadPool {
 public:
     using Piece = std::function<void(std::size_t thread, std::uint64_t number)>;
 
     explicit ThreadPool(std::uint32_t threads);
 
-    /// Calls `piece` for each number below `count`, starting them in order. The caller does
-    /// `meanwhile` first. The first exception lets no more pieces start, and is thrown again.
+    /// Calls `piece` for each number below `count`, starting the calls in order. The calling thread
+    /// runs `meanwhile` before it joins in. After an exception no more calls start, and the first
+    /// exception is rethrown.
     void run(std::uint64_t count, const Piece& piece, const std::function<void()>& meanwhile = {});
 
 private:
@@ -36,7 +37,7 @@ private:
     std::uint64_t batches_ = 0;
     std::size_t busy_ = 0;  // Helpers that have not finished this batch.
     std::exception_ptr failure_;
-    std::vector<std::jthread> helpers_;  // Last, so that they end first.
+    std::vector<std::jthread> helpers_;  // Declared last, so that the threads are joined first.
 };
 
 }  // namespace redeliver::scenarios

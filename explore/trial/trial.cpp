@@ -35,7 +35,7 @@ private:
     TrialResult& result_;
 };
 
-/// Collects where faults can be placed.
+/// Collects the injection points of a trial in an AddressBook.
 class Surveyor final : public sim::StepSink {
 public:
     Surveyor(AddressBook& book, sim::KindMask activity) : book_(book), activity_(activity) {}
@@ -60,7 +60,7 @@ private:
     sim::KindMask activity_;
 };
 
-/// Sends a trial into another future after a step.
+/// Applies a Branch: switches the world to the branch's seed once its step is recorded.
 class BranchTurn final : public sim::StepSink {
 public:
     BranchTurn(sim::World& world, const Branch& branch) : world_(world), branch_(branch) {}
@@ -74,7 +74,7 @@ private:
     Branch branch_;
 };
 
-/// Notes after how many changes of the servers each step was recorded.
+/// Records the servers' change counter at each step, to find the steps that changed state.
 class ChangeCounter final : public sim::StepSink {
 public:
     explicit ChangeCounter(Deployment& deployment) : deployment_(deployment) {}
@@ -87,7 +87,8 @@ private:
     Deployment& deployment_;
 };
 
-/// Copies the tables after a step, and after that whenever the models were called.
+/// Passes a snapshot of the tables to `show` at step `from`, and then at each step up to `last` at
+/// which the servers' change counter has moved.
 class Filmer final : public sim::StepSink {
 public:
     Filmer(Deployment& deployment, sim::StepNumber from, sim::StepNumber last,
@@ -197,7 +198,7 @@ struct TrialRunner::Kept {
 
     std::unique_ptr<Deployment> deploy(const Scenario& scenario, const Plan& plan,
                                        std::uint64_t seed) {
-        // Several times what a message takes, however many there are.
+        // The event limit grows with the workload. This is several times what one message needs.
         constexpr std::uint64_t events_each = 200;
         sim::World::Budget budget;
         budget.events = cap.value_or(std::max(budget.events, events_each * plan.messages.size()));
@@ -291,7 +292,7 @@ std::optional<sim::StepNumber> TrialRunner::before_change(const Scenario& scenar
     ChangeCounter counter(*deployment);
     watch(*deployment, scenario, plan, counter);
     if (step == sim::no_step || step > counter.changes.size()) return {};
-    // The steps of one command come after its effects: before is before the whole command.
+    // A command records its steps after it has changed the tables, so go back past all of them.
     sim::StepNumber before = step - 1;
     while (before > 0 && counter.changes[before - 1] == counter.changes[step - 1]) --before;
     return before;
@@ -360,7 +361,8 @@ Case make_case(const Scenario& scenario, const Plan& plan, std::uint64_t seed,
                   .fingerprint = result.fingerprint,
                   .step_hashes = result.step_hashes,
                   .checkpoints = result.checkpoints};
-    // What follows from the workload may follow otherwise some day, and a case stays what it was.
+    // The default fault window is derived from the workload. Store it, so that a saved case still
+    // replays if that derivation changes.
     freeze_fault_window(recorded.scenario);
     recorded.ends_faults_in_time = result.repair_time == sim::at(faults_until(scenario));
     return recorded;

@@ -19,107 +19,109 @@
 
 namespace redeliver::scenarios {
 
-/// How much of a trial is kept. The fingerprint is the same at every level.
+/// How much of a trial is checked and recorded. The fingerprint is the same at every level.
 enum class Level : std::uint8_t {
-    fingerprint,  ///< nothing but the hashes: no promise is judged
-    outcomes,     ///< and what became of the messages
+    fingerprint,  ///< only the hashes; no promise is checked
+    outcomes,     ///< the hashes and the outcomes of the messages
     verdicts,     ///< promises and rare paths; totals and outcomes may be missing
     ledger,       ///< promises, totals and rare paths
-    everything,   ///< the steps as well, with the texts to read them
-    branchings    ///< and a digest of the state at each branching point of a schedule
+    everything,   ///< as `ledger`, plus the steps and the names needed to print them
+    branchings    ///< as `everything`, plus a state digest at each branching point of a schedule
 };
 
-/// Where a trial leaves its plan and its seed: after a step it goes on without what is left of the
-/// faults, and with what this seed draws.
+/// The point at which a trial leaves its plan. After step `after`, the remaining faults are dropped
+/// and random choices come from `seed`.
 struct Branch {
     sim::StepNumber after = sim::no_step;
     std::uint64_t seed = 1;
 };
 
-/// How far a trial is.
+/// The progress of a running trial.
 struct Whereabouts {
-    std::uint64_t submitted = 0;  ///< Messages, of so many.
+    std::uint64_t submitted = 0;  ///< Messages submitted so far, out of `messages`.
     std::uint64_t messages = 0;
     sim::Instant at{};
 };
 
-/// Whoever is told how far a trial is throws this to end it there. Nothing comes of that trial.
+/// An Attendant throws this to abort the running trial. That trial has no result.
 struct Interrupted : std::exception {
     const char* what() const noexcept override { return "interrupted"; }
 };
 
-/// Called as a trial begins, and then about every tenth of a second of this machine.
+/// A progress callback. Called when a trial begins, and then about every 0.1 s of wall-clock time.
 using Attendant = std::function<void(const Whereabouts&)>;
 
-/// Lets a world run until its referee or its budget ends the trial.
+/// Runs the simulation until the referee ends the trial or the world's budget runs out.
 sim::Ending run_to_end(sim::World& world, const Referee& referee, const Plan& plan,
                        const Attendant& attendant);
-/// What the world itself knows of a trial that has ended.
+/// Copies the world's final statistics, such as hashes, counts and fired faults, into `result`.
 void note_end(TrialResult& result, sim::World& world, sim::Ending ending);
 
-/// Runs trials one after the other in one thread, and keeps between them what is costly to make:
-/// stacks, tables, folds.
+/// Runs trials one at a time in one thread. Reuses what is expensive to create, such as stacks and
+/// the referees that check promises.
 class TrialRunner {
 public:
     TrialRunner();
     ~TrialRunner();
     TrialRunner(TrialRunner&&) noexcept;
 
-    /// From now on, trials of `run` end inconclusively after so many events. See CappedTrials.
+    /// Limits later trials to `events` events; a longer one ends as inconclusive. See CappedTrials.
     void cap(std::uint64_t events);
 
-    /// Of all trials so far.
+    /// The total number of events that `run` has simulated so far.
     std::uint64_t events() const;
 
-    /// From now on somebody is told how far the trials of `run` are, and may end them.
+    /// Sets the callback that receives the progress of later trials, and may abort them.
     void attend(Attendant attendant);
 
     /// Throws sim::PlanError for a fault that names what the scenario does not have.
     TrialResult run(const Scenario& scenario, const Plan& plan, std::uint64_t seed, Level level);
 
-    /// As `run`; the meter sees the steps that it asks for.
+    /// Like `run`, but also passes to `meter` the kinds of step that it observes.
     TrialResult run_measured(properties::StrainMeter& meter, const Scenario& scenario,
                              const Plan& plan, std::uint64_t seed, Level level);
 
-    /// As `run`, but it takes another future after a step; as `run` if it has no such step.
+    /// Like `run`, but switches to the branch's seed after its step. If the trial never reaches
+    /// that step, the branch has no effect.
     TrialResult run_branch(const Scenario& scenario, const Plan& plan, std::uint64_t seed,
                            const Branch& branch, Level level);
 
-    /// The tables around a step; nothing when the trial has no such step.
+    /// The tables before and after a step. Returns nothing if the trial has no such step.
     std::optional<StateChange> state_at(const Scenario& scenario, const Plan& plan,
                                         std::uint64_t seed, sim::StepNumber step);
 
-    /// Shows the tables of a trial from step `first` to step `last`: once as they were before the
-    /// servers' last doing up to `first`, then after each step with which one of them may have
-    /// changed something; that last doing comes first.
-    /// Shows no more once the visitor has said false.
+    /// Passes snapshots of the tables to `visit`, until it returns false. The first snapshot is
+    /// from just before the last server operation at or before step `first`. One more follows each
+    /// step, up to `last`, in which a server may have changed something.
     void visit_states(const Scenario& scenario, const Plan& plan, std::uint64_t seed,
                       sim::StepNumber first, sim::StepNumber last, const StateVisitor& visit);
-    /// Does the same whenever it is called; refers to the runner and to the trial.
+    /// Binds `visit_states` to one trial. The runner, `scenario` and `plan` must outlive the
+    /// result.
     States states_of(const Scenario& scenario, const Plan& plan, std::uint64_t seed);
 
-    /// As `run`, for a deployment that the caller has made on these stacks.
+    /// Like `run` above, for a deployment that the caller has built on `stacks()`.
     TrialResult run(Deployment& deployment, const Scenario& scenario, const Plan& plan,
                     Level level);
     sim::StackPool& stacks();
 
-    /// The operations of a trial without faults.
+    /// Runs a baseline trial (without faults) and lists its operations as injection points.
     AddressBook address_book(const Scenario& scenario, std::uint64_t seed);
 
 private:
     struct Kept;
-    /// Shows every step to `sink` and judges nothing.
+    /// Runs the trial and passes every step to `sink`, without checking promises.
     void watch(Deployment& deployment, const Scenario& scenario, const Plan& plan,
                sim::StepSink& sink);
-    /// The last step before whatever the servers did last up to `step`; nothing beyond the end.
+    /// The last step before the most recent server operation at or before `step`. Returns nothing
+    /// if the trial has no such step.
     std::optional<sim::StepNumber> before_change(const Scenario& scenario, const Plan& plan,
                                                  std::uint64_t seed, sim::StepNumber step);
 
     std::unique_ptr<Kept> kept_;
 };
 
-/// While it lives, trials of a runner end inconclusively after so many events: for whoever tries
-/// variations of a system, some of which never come to rest.
+/// A scope guard that limits a runner's trials to `events` events; longer ones end as inconclusive.
+/// Use it when you try variations of a system, because some of them never settle.
 class CappedTrials {
 public:
     CappedTrials(TrialRunner& runner, std::uint64_t events) : runner_(runner) {
@@ -133,11 +135,11 @@ private:
     TrialRunner& runner_;
 };
 
-/// The case of a trial: what a file needs to replay it.
+/// Builds the Case of a trial: everything that is needed to save and replay it.
 Case make_case(const Scenario& scenario, const Plan& plan, std::uint64_t seed,
                const TrialResult& result);
 
-/// Nothing if it came to the same.
+/// Finds where a replay first differs from the recorded case. Returns nothing if they match.
 std::optional<Divergence> compare(const Case& recorded, const TrialResult& replayed);
 
 }  // namespace redeliver::scenarios

@@ -14,10 +14,10 @@
 #include "sim/schedule.h"
 #include "sim/scheduler.h"
 
-/// What is known of a trial once it has run. Whoever tells of trials needs no more than this.
+/// The result types of a trial, apart from the runner, so that reports need only this header.
 namespace redeliver::scenarios {
 
-/// What a trial came to.
+/// The result of one trial.
 struct TrialResult : Judged {
     std::uint64_t fingerprint = 0;
     std::uint64_t behaviour = 0;
@@ -27,18 +27,19 @@ struct TrialResult : Judged {
     std::uint32_t faults_cut_short = 0;
     std::uint64_t events = 0;
     std::uint32_t steps = 0;
-    /// What was not taken in the default order, for a plan with a schedule: a schedule of these
-    /// does the same. Then how many steps there were that could be exchanged.
+    /// For a plan with a schedule: the scheduling choices that differed from the default order. A
+    /// schedule made of them reproduces the trial. `scheduled_steps` counts the steps that could be
+    /// reordered.
     std::vector<sim::Pick> picks;
     std::uint32_t scheduled_steps = 0;
-    /// Level branchings only; with states from the last pick of the plan on.
+    /// Only filled at Level::branchings. Those from the plan's last pick on have a state digest.
     std::vector<sim::Scheduler::Branching> branchings;
     std::vector<std::uint32_t> inert_faults;  ///< Positions in the plan of faults that never fired.
-    /// Of those that fired and because of which the state was otherwise.
+    /// Positions in the plan of faults that fired and changed the state.
     std::vector<std::uint32_t> effective_faults;
-    std::vector<std::uint32_t> step_hashes;  ///< As in Case; level everything only.
+    std::vector<std::uint32_t> step_hashes;  ///< As in Case. Needs Level::everything or above.
     std::vector<std::uint32_t> checkpoints;
-    std::unique_ptr<Recording> recording;  ///< Level everything only.
+    std::unique_ptr<Recording> recording;  ///< Null below Level::everything.
 
     TrialResult();
     TrialResult(TrialResult&& other) noexcept;
@@ -46,7 +47,7 @@ struct TrialResult : Judged {
     ~TrialResult();
 };
 
-/// Where a replayed trial first differs from what a case recorded; nothing if it does not.
+/// Where a replayed trial first differs from its recorded case.
 struct Divergence {
     sim::StepNumber first = sim::no_step;  ///< The step, or the last step known to agree plus one.
     bool is_exact = true;                  ///< False when only a checkpoint disagreed.

@@ -12,18 +12,19 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// A longer trial gains nothing, and should give back its memory as it goes.
+/// A trial with more messages gains nothing from the arena, and should free memory as it runs.
 constexpr std::size_t most_messages_in_arena = 500;
 constexpr std::size_t most_bytes_in_arena = std::size_t{32} << 20;
 constexpr std::uint64_t longest_prefix = 1u << 16;
 
-/// One trial in so many is run from scratch as well, and has to come to the same.
+/// As a self-check, one trial in this many is also run from scratch and must give the same result.
 constexpr std::uint64_t trials_between_checks = 512;
 constexpr std::uint64_t first_check = 16;
 
-/// The servers are set up in a few ways for the faults that are tried at one step.
+/// The faults tried at one step need a few different server setups, each with its own Prefix.
 constexpr std::size_t most_prefixes = 8;
-/// Faults are tried nearly in the order of their steps, so a checkpoint stays a little behind.
+/// Faults are tried almost, but not exactly, in step order. So a checkpoint is saved this many
+/// events before the latest fault.
 constexpr std::uint64_t events_behind = 3;
 constexpr std::uint64_t events_worth_saving = 8;
 
@@ -104,7 +105,8 @@ std::optional<TrialResult> TrialSeries::run_in_arena(const Plan& plan, std::uint
     } catch (const Interrupted&) {
         throw;
     } catch (const std::exception& error) {
-        // Its text lies in the arena. Unless it was want of room, it is thrown again without.
+        // The exception's text is in the arena, so it is not rethrown. The caller reruns the trial
+        // without the arena, where any error but a full arena is thrown again.
         give_up_arena(error);
         return {};
     }
