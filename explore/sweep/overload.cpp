@@ -14,19 +14,19 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// Messages of all trials together: about half a minute of one core.
+/// Overloaded trials are still run up to this many messages in total: about 30 s on one core.
 constexpr std::uint64_t soon_tried = 1'000'000;
 
-/// About what two cores simulate in half a minute.
+/// The message budget of a default sweep: about what two cores simulate in half a minute.
 constexpr std::uint64_t messages_at_leisure = 200'000;
 constexpr std::uint64_t least_seeds = 3;
-/// A trial of so many messages tells as much as many small ones.
+/// With this many messages, one trial says as much as many small ones, so one seed is enough.
 constexpr std::uint64_t telling_messages = 10'000;
 
 constexpr std::array<std::string_view, 5> load_settings = {
     "worker.count", "worker.concurrency", "worker.work_time", "workload", "republisher"};
 
-/// Only these settings of a combination.
+/// The settings of a combination whose paths `are_meant` accepts.
 std::vector<std::string> settings_that(const std::function<bool(std::string_view path)>& are_meant,
                                        const Grid& grid, std::size_t combination) {
     std::vector<std::string> settings = grid.settings(combination);
@@ -69,7 +69,7 @@ bool spares_trials(const Load& load, std::uint64_t trials) {
 }
 
 bool bears_on_load(const Scenario& story, std::string_view path) {
-    // Only the code of such a system knows how it computes its capacity.
+    // A system other than chat computes its capacity in its own code, so any setting may matter.
     if (story.kind != nullptr) return true;
     if (path.starts_with("system.")) path.remove_prefix(7);
     return std::ranges::any_of(load_settings, [&](std::string_view setting) {
@@ -80,7 +80,7 @@ bool bears_on_load(const Scenario& story, std::string_view path) {
 std::map<std::size_t, Overload> overloads_of(const Grid& grid, std::uint64_t seeds,
                                              Sparing sparing) {
     std::map<std::size_t, Overload> all;
-    // Of combinations that differ in nothing else there is one load.
+    // Cache the load by the settings that affect it, since many combinations share those.
     std::map<std::vector<std::string>, Load> known;
     for (std::size_t at = 0; at < grid.size(); ++at) {
         const std::vector<std::string> settings = settings_that(

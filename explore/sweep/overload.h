@@ -10,26 +10,27 @@
 
 namespace redeliver::scenarios {
 
-/// Messages of the trials of a sweep; a varied workload has more or fewer of them.
+/// The number of messages per trial in a sweep. It differs between combinations if the sweep varies
+/// the workload.
 struct SweptMessages {
     std::uint64_t least = 0;
     std::uint64_t most = 0;
-    std::uint64_t in_all = 0;  ///< Of one trial with each combination.
+    std::uint64_t in_all = 0;  ///< The sum over one trial of each combination.
 };
 SweptMessages messages_of(const Grid& grid);
 
-/// Seeds of each combination that tell enough and take a minute or so: fewer for many combinations
-/// with many messages, and never more than the story itself asks for.
+/// The default number of seeds per combination, chosen so that a sweep takes about a minute. Large
+/// grids and workloads get fewer, and the story's own `seeds` is the maximum.
 std::uint64_t usual_seeds(const Grid& grid);
 
-/// Whether so many trials of a story are spared, because more messages come than its workers can
-/// ever work on: they would take long to show what is known.
+/// Whether to skip `trials` trials of a story whose messages arrive faster than its workers can
+/// finish them. True if running them would take long, only to confirm the overload.
 bool spares_trials(const Load& load, std::uint64_t trials);
 
-/// Whether the load depends on a setting.
+/// Whether the setting at `path` can affect the story's Load.
 bool bears_on_load(const Scenario& story, std::string_view path);
 
-/// A combination to whose workers too much comes.
+/// A combination in which messages arrive faster than the workers finish them.
 struct Overload {
     Load load;
     bool is_tried = true;
@@ -37,7 +38,7 @@ struct Overload {
 
 enum class Sparing : std::uint8_t { allowed, never };
 
-/// All of them, by number. `seeds` is how many trials each combination is to have.
+/// The overloaded combinations, by number. `seeds` is the number of trials per combination.
 std::map<std::size_t, Overload> overloads_of(const Grid& grid, std::uint64_t seeds,
                                              Sparing sparing);
 

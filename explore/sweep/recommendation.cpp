@@ -14,14 +14,14 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// So many are named, and so many tried before the search ends with what it has.
+/// The search stops after it has found `most_fit` combinations, or checked `most_tried`.
 constexpr std::size_t most_fit = 3;
 constexpr std::size_t most_tried = 8;
-/// Where a trial has so many messages that each look takes seconds, one answer is enough.
+/// With this many messages per trial, each check takes seconds, so one recommendation is enough.
 constexpr std::uint64_t many_messages = 5'000;
 constexpr std::size_t most_tried_of_many = 4;
 
-/// In whole percent of the messages, for seeds alone make one more or less.
+/// Repeated work in whole percent of the messages. Finer differences are noise from the seeds.
 std::int64_t double_work(const Measurement& measurement) {
     const auto messages =
         static_cast<std::int64_t>(std::max<std::uint64_t>(measurement.outcomes.messages, 1));
@@ -34,7 +34,7 @@ std::int64_t as_cost(const Measurement& measurement, Measure measure) {
     return reading.amount;
 }
 
-/// `270s` and `330s` of `5m`; nothing of words and of numbers below 10.
+/// The values 10 % below and above: `270s` and `330s` for `5m`. None for words or numbers below 10.
 std::vector<std::string> values_beside(const std::string& value) {
     std::int64_t number = 0;
     const char* const end = value.data() + value.size();
@@ -50,7 +50,7 @@ std::vector<std::string> values_beside(const std::string& value) {
     return {json::duration_text(*time - *time / 10), json::duration_text(*time + *time / 10)};
 }
 
-/// Looks at one combination after the other.
+/// Checks the promising combinations one by one, the cheapest first.
 class Search {
 public:
     Search(const Grid& grid, const std::vector<Measurement>& table,
@@ -95,7 +95,7 @@ private:
                !candidate.singles.by.empty() && !candidate.singles.breaks_without_fault;
     }
 
-    /// The cheapest of those that the fewest kinds of fault break.
+    /// The candidate that the fewest kinds of fault break. The cheapest wins a tie.
     std::optional<Candidate> most_robust(const std::vector<Candidate>& cheapest_first) {
         std::optional<Candidate> best;
         const auto is_better = [&](const Candidate& each) {
@@ -103,7 +103,7 @@ private:
         };
         for (Candidate candidate : cheapest_first) {
             if (!is_better(candidate)) continue;
-            // `breaks_as_before` has cut its checks short, so more kinds may break it.
+            // `breaks_as_before` tried only some kinds of fault, so run the full checks.
             if (candidate.other_seeds == 0) {
                 suspects_.clear();
                 candidate = look_at(candidate.combination);
@@ -141,7 +141,7 @@ private:
         return order;
     }
 
-    /// The same combination, and each that has one value a little less or more.
+    /// The combination's settings, followed by each variant with one value 10 % lower or higher.
     std::vector<std::vector<std::string>> surroundings_of(std::size_t combination) const {
         const std::vector<std::string> own = grid_.settings(combination);
         std::vector<std::vector<std::string>> all = {own};
@@ -161,7 +161,7 @@ private:
             grid_.story_with(settings);
             return true;
         } catch (const BadInput&) {
-            return false;  // Beyond the least or the most that there can be.
+            return false;  // A value is outside of its allowed range.
         }
     }
 
@@ -198,7 +198,8 @@ private:
         return candidate;
     }
 
-    /// What broke one combination is likely to break the next, so that comes before all else.
+    /// Tries first the faults that broke an earlier combination, since they are likely to break
+    /// this one too. Returns true, and updates `candidate`, if they do.
     bool breaks_as_before(Candidate& candidate) {
         if (suspects_.empty()) return false;
         SingleFaults some =
@@ -224,7 +225,7 @@ private:
         return *std::ranges::mismatch(one, other).in2;
     }
 
-    /// The one that misses the fewest conditions, and those by the least.
+    /// The combination that misses the fewest conditions. The smallest total miss wins a tie.
     std::optional<Candidate> nearest() const {
         std::optional<std::pair<std::pair<std::size_t, std::int64_t>, std::size_t>> best;
         for (std::size_t at = 0; at < table_.size(); ++at) {

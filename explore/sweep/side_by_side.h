@@ -8,18 +8,18 @@
 
 namespace redeliver::scenarios {
 
-/// Who does the work of a sweep, and who is told how far it is.
+/// How many threads run a sweep, and the callbacks that follow its progress.
 struct Workforce {
     std::uint32_t jobs = 1;
     /// Called after every trial, from the thread that ran it.
     std::function<void()> progress = {};
-    /// Told of every trial, from the thread that runs it; throws Interrupted to end all of them.
+    /// Called during every trial, from its thread. May throw Interrupted to stop all trials.
     Attendant attend = {};
 };
 
-/// Calls `piece` for each number below `count`, in their order, on so many threads with a runner
-/// each. False when somebody interrupted it: what the pieces left behind by then counts. What else
-/// they throw ends all and is thrown again.
+/// Calls `piece` for each number below `count`, starting in order, on `workforce.jobs` threads with
+/// one runner each. Returns false if interrupted; results up to then remain valid. Any other
+/// exception stops all threads and is rethrown.
 bool run_side_by_side(std::size_t count, const Workforce& workforce,
                       const std::function<void(TrialRunner& runner, std::size_t number)>& piece);
 

@@ -38,14 +38,14 @@ SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& w
                                const std::vector<FaultVariant>& variants,
                                const Workforce& workforce) {
     SingleFaults singles;
-    if (variants.empty()) return singles;  // An enumeration of none is one of all.
+    if (variants.empty()) return singles;  // To `enumerate`, an empty list means all variants.
     Scenario small = story;
     for (const std::string& setting : system_of(story).smaller(story)) {
         try {
             apply_setting(small, setting);
             singles.settings.push_back(setting);
         } catch (const BadInput&) {
-            continue;  // Something in the story needs what it would take away.
+            continue;  // The story needs what this setting would remove.
         }
     }
     const std::unique_ptr<Strategy> strategy = enumerate(small, {.variants = variants});

@@ -12,13 +12,13 @@
 
 namespace redeliver::scenarios {
 
-/// What every single fault did to the conditions that forbid something, and to the promises that
-/// should hold.
+/// The result of injecting every single fault. Each trial is checked against the promises that
+/// should hold, and against conditions that forbid something, such as `lost=0`.
 struct SingleFaults {
     std::uint64_t tried = 0;
     std::uint64_t broke = 0;
-    std::vector<FaultVariant> by = {};  ///< The kinds that did.
-    /// With these the story is small enough for every fault at every step.
+    std::vector<FaultVariant> by = {};  ///< The kinds of fault that broke something.
+    /// The settings that made the story small enough to try every fault at every step.
     std::vector<std::string> settings = {};
     /// The first promise that broke. If `broke` is 0, two overlapping messages broke it.
     std::optional<std::string> broken_promise = {};
@@ -31,11 +31,11 @@ struct SingleFaults {
     bool passes() const { return broke == 0 && !broken_promise; }
 };
 
-/// Whether a server loses data that it had confirmed. Few designs keep their promises then, so
-/// these faults are checked only against conditions such as `lost=0`.
+/// Whether the fault makes a server lose data that it had confirmed. Few designs keep their
+/// promises then, so these faults are checked only against conditions such as `lost=0`.
 bool loses_data(FaultVariant variant);
 
-/// Every kind of fault that can happen to a story, but those that are left out.
+/// The fault variants that apply to the story, except those in `left_out`.
 std::vector<FaultVariant> variants_without(const Scenario& story,
                                            const std::vector<FaultVariant>& left_out);
 

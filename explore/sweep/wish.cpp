@@ -47,7 +47,7 @@ std::optional<std::int64_t> count_in(std::string_view text) {
     return number;
 }
 
-/// `1%`, `0.25%`, in hundredths of a percent.
+/// Parses a percentage such as `1%` or `0.25%` into hundredths of a percent.
 std::optional<std::int64_t> share_in(std::string_view text) {
     text.remove_suffix(1);
     const std::size_t point = std::min(text.find('.'), text.size());
@@ -115,7 +115,7 @@ bool Wish::forbids() const {
 bool Wish::is_met_by(const Measurement& measurement) const {
     const Reading reading = reading_of(measurement, measure);
     if (reading.is != Reading::Is::known) return false;
-    // Both sides times 10,000, so that shares need no fractions.
+    // Scale both sides by 10,000, so that percentages can be compared as integers.
     const auto found = static_cast<sim::Wide>(static_cast<std::uint64_t>(reading.amount)) *
                        static_cast<std::uint64_t>(whole_share);
     const auto allowed =

@@ -13,19 +13,20 @@ namespace redeliver::scenarios {
 struct Wish {
     Measure measure = Measure::lost;
     enum class Relation : std::uint8_t { equal, below, at_most } relation = Relation::equal;
-    /// Messages, entries or microseconds; hundredths of a percent of all messages for a share.
+    /// In messages, entries or microseconds. If `is_share`, in hundredths of a percent of messages.
     std::int64_t limit = 0;
     bool is_share = false;
-    std::string written;  ///< Without blanks.
+    std::string written;  ///< The condition as the user wrote it, without spaces.
 
-    /// Whether it says that something must never happen at all.
+    /// Whether the condition allows no affected message at all, as `lost=0` does.
     bool forbids() const;
     bool is_met_by(const Measurement& measurement) const;
-    /// By how much it is missed, in thousandths of what is allowed; 0 where it is met.
+    /// By how much the measurement misses the condition, in thousandths of the limit. 0 if it is
+    /// met.
     std::int64_t miss_of(const Measurement& measurement) const;
 };
 
-/// Conditions with commas between them. Throws BadInput.
+/// Parses a comma-separated list of conditions. Throws BadInput.
 std::vector<Wish> parse_wishes(std::string_view written);
 
 }  // namespace redeliver::scenarios

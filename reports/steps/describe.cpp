@@ -21,7 +21,7 @@ bool is_shown(const scenarios::Recording& recording, const sim::Step& step) {
     const Interest interest = info_of(recording, step).interest;
     if (interest != Interest::of_messages) return interest == Interest::always;
     if (!model::is_run(step.subject)) return false;
-    // The crash itself tells of the first operation that it cut.
+    // Hide a Cut (an operation cut off by a crash) if the crash's own line names that message.
     const sim::Step* const cause = find_step(recording, step.cause);
     const bool is_told = step.as<sim::Cut>() != nullptr && cause != nullptr &&
                          describe(recording, *cause).about == recording.text(step.subject);

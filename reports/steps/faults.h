@@ -9,7 +9,7 @@ namespace redeliver::reports {
 /// A fault in words: `before XACK for run-6 is sent: crash that process, restart after 2s`.
 std::string fault_text(const sim::Fault& fault);
 
-/// Only when it fires: `before XACK for run-6 is sent`.
+/// Only the trigger of a fault, in words: `before XACK for run-6 is sent`.
 std::string fault_time_text(const sim::Fault& fault);
 
 }  // namespace redeliver::reports

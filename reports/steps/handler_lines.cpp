@@ -14,7 +14,7 @@ namespace {
 using model::HandlerLine;
 using Position = model::Recording::Position;
 
-/// The last position of the message up to this step that `fits`.
+/// The message's last position, at or before `step`, for which `fits` returns true. Null if none.
 template <class Fits>
 const Position* last_position(const model::Recording& recording, sim::Subject message,
                               sim::StepNumber step, const Fits& fits) {
@@ -34,7 +34,8 @@ const HandlerLine* first_line_of(const model::Recording& recording, sim::NodeId 
     return found == recording.handler_lines.end() ? nullptr : &*found;
 }
 
-/// What the actor of the step is busy with. Of several threads, the one that has moved last counts.
+/// The handler line that the step's actor is executing. If the actor has several threads, the one
+/// that advanced last counts.
 const HandlerLine* busy_line(const model::Recording& recording, const sim::Step& step) {
     const Position* latest = nullptr;
     for (const auto& [message, positions] : recording.positions) {
@@ -45,7 +46,7 @@ const HandlerLine* busy_line(const model::Recording& recording, const sim::Step&
             (latest == nullptr || last->next_step > latest->next_step))
             latest = last;
     }
-    // A process that has crashed since then never finished its message.
+    // If the process has crashed since that position, it is no longer working on the message.
     for (sim::StepNumber number = step.number - 1; latest != nullptr && number >= latest->next_step;
          --number)
         if (const sim::Step& each = *recording.find(number);
@@ -85,7 +86,7 @@ const HandlerLine* line_of(const model::Recording& recording, const sim::Step& s
     if (recording.handler_lines.empty()) return nullptr;
     const HandlerLine* const first = first_line_of(recording, step.actor);
     if (first == nullptr) {
-        // A server acts for the handler whose request it has received.
+        // A server's step belongs to the handler line that sent the request.
         const sim::Step* const cause = recording.find(step.cause);
         const bool is_served = cause != nullptr && cause->subject == step.subject &&
                                recording.positions.contains(step.subject);
@@ -99,7 +100,8 @@ const HandlerLine* line_of(const model::Recording& recording, const sim::Step& s
                                       recording.positions.contains(cause->subject);
         return is_about_message ? line_of(recording, *cause) : busy_line(recording, step);
     }
-    // An acknowledgement that waits for no reply takes effect when the handler has moved on.
+    // A fire-and-forget acknowledgement takes effect after the handler has moved on, so use the
+    // line that sent it.
     if (const sim::Step* const cause = recording.find(step.cause);
         cause != nullptr && cause->as<sim::Sent>() != nullptr && cause->actor == step.actor &&
         cause->subject == step.subject && info_of(recording, step).meaning != model::Meaning::none)

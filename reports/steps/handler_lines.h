@@ -7,10 +7,11 @@
 #include "model/recording.h"
 #include "sim/fault.h"
 
-/// Where in a pipeline's handlers a step or a fault of a trial happens.
+/// Maps the steps and faults of a trial to lines in a pipeline's handlers.
 namespace redeliver::reports {
 
-/// Null if no handler has to do with the step. A delivery has the first line of its handler.
+/// The handler line that a step belongs to, or null. A delivery belongs to its handler's first
+/// line.
 const model::HandlerLine* line_of(const model::Recording& recording, const sim::Step& step);
 
 struct FaultPlace {
@@ -20,11 +21,13 @@ struct FaultPlace {
     std::string label;  ///< `crash`, `failover of postgres`
 };
 
-/// Nothing if the fault with this position in the plan has not fired at a handler.
+/// The handler line at which the fault fired. `position` is the fault's index in the plan. Returns
+/// nothing if the fault did not fire at a handler.
 std::optional<FaultPlace> place_of(const model::Recording& recording, const sim::Fault& fault,
                                    std::uint32_t position);
 
-/// Turns `before its DeleteMessage was sent` into `before its 'ack' was sent`.
+/// Replaces the protocol's name for a request with the story's. For example, `before its
+/// DeleteMessage was sent` becomes `before its 'ack' was sent`.
 std::string in_story_words(std::string text, const model::HandlerLine* line);
 
 }  // namespace redeliver::reports

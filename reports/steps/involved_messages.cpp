@@ -21,7 +21,7 @@ using sim::StepNumber;
 using sim::Subject;
 using Access = Recording::Remark::Access;
 
-/// Nobody can follow more messages at once.
+/// A reader cannot follow more messages than this at once.
 constexpr std::size_t most_messages = 4;
 
 /// The messages that the evidence names: `was answered after run-5, which came later`.
@@ -38,8 +38,8 @@ std::set<Subject> named_in(const Recording& recording, std::string_view evidence
     return named;
 }
 
-/// For a violation that is about no message, such as an exception, the last message that was
-/// handled before it stands in.
+/// The message that a violation is about. If there is none, as for an exception, returns the last
+/// message among the steps that led to the violation.
 Subject message_behind(const Recording& recording, const properties::Verdict& verdict) {
     if (model::is_run(verdict.subject)) return verdict.subject;
     const std::set<StepNumber> before = ancestry(recording, verdict);
@@ -49,19 +49,20 @@ Subject message_behind(const Recording& recording, const properties::Verdict& ve
     return Subject::none;
 }
 
-/// The message whose row, mark or request has decided this step, or none.
+/// The message whose row, mark or request determined the outcome of this step, or Subject::none.
 Subject decided_by(const Recording& recording, const Step& step) {
     const auto remark = recording.remarks.find(step.number);
     if (remark != recording.remarks.end())
         if (const Step* const earlier = recording.find(remark->second.depends_on))
             return earlier->subject;
-    // A cumulative acknowledgement settles other messages than the one that it is sent for.
+    // A cumulative acknowledgement also settles messages other than the one it was sent for.
     const Step* const request = request_behind(recording, step);
     const bool settles = info_of(recording, step).meaning == model::Meaning::settled;
     return request != nullptr && settles ? request->subject : Subject::none;
 }
 
-/// What the same process had found before it began to miss a row. A cursor comes from there.
+/// The messages that the same process last found before the poll `miss`. They may have moved its
+/// cursor past the missed row.
 std::vector<Subject> found_before(const Recording& recording, StepNumber miss) {
     const sim::NodeId poller = recording.find(miss)->actor;
     for (const auto& [number, remark] : recording.remarks | std::views::reverse)
@@ -93,7 +94,7 @@ HeldMessages held_at_crashes(const Recording& recording) {
 }
 
 std::vector<StepNumber> polls_that_miss(const Recording& recording, Subject message) {
-    // By table, for as long as it has a row of the message.
+    // The polls that missed the message's current row, by table and then by polling node.
     std::map<std::string, std::map<sim::NodeId, std::vector<StepNumber>>> misses;
     std::map<std::string, StepNumber> written;
     for (const auto& [number, remark] : recording.remarks) {
@@ -142,10 +143,10 @@ InvolvedMessages involved_messages(const Recording& recording, const properties:
         if (const Step* const crash = recording.find(number);
             crash != nullptr && number <= horizon && std::ranges::any_of(messages, is_main))
             if (const Step* const cause = recording.find(crash->cause)) add(cause->subject);
-    // The last steps are the nearest to the damage.
+    // Go backwards: the number of messages is limited, and later steps are closer to the violation.
     for (const Step& step : recording.steps | std::views::take(horizon) | std::views::reverse)
         if (is_main(step.subject)) add(decided_by(recording, step));
-    // A pipeline's polls have no memory, so earlier ones explain nothing.
+    // Skip pipelines: their polls keep no cursor, so earlier polls explain nothing.
     if (verdict.breach == properties::Breach::owed && recording.handler_lines.empty())
         if (const auto misses = polls_that_miss(recording, own); !misses.empty())
             std::ranges::for_each(found_before(recording, misses.front()), add);

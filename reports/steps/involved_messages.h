@@ -15,9 +15,9 @@ using HeldMessages = std::map<sim::StepNumber, std::set<sim::Subject>>;
 HeldMessages held_at_crashes(const model::Recording& recording);
 
 struct InvolvedMessages {
-    /// The message of the verdict, and those that its evidence names.
+    /// The message that the verdict is about, and those that its evidence names.
     std::set<sim::Subject> main;
-    /// Those too, and the few on which their steps depend.
+    /// The `main` messages, plus the few on which their steps depend.
     std::set<sim::Subject> all;
 };
 
@@ -26,8 +26,8 @@ InvolvedMessages involved_messages(const model::Recording& recording,
                                    const properties::Verdict& verdict, sim::StepNumber horizon,
                                    const std::set<sim::Subject>& needed);
 
-/// The polls of a table that have missed a row which this message has left there for good. They
-/// should have led to its effect.
+/// The polls of a table that missed a row which `message` wrote and which no later poll found.
+/// These polls should have led to the message's effect.
 std::vector<sim::StepNumber> polls_that_miss(const model::Recording& recording,
                                              sim::Subject message);
 

@@ -24,7 +24,7 @@ using Access = Recording::Remark::Access;
 
 constexpr std::size_t fewest_to_fold = 3;
 
-/// Drops the numbers of processes, deliveries and times. A value, such as `counter=2`, stays.
+/// Removes digits, such as process numbers and times. Keeps those of a value, as in `counter=2`.
 std::string without_counters(const std::string& text) {
     std::string rest;
     bool is_value = false;
@@ -35,7 +35,7 @@ std::string without_counters(const std::string& text) {
     return rest;
 }
 
-/// Two steps are repeats of each other if all of this is equal.
+/// Two steps are repeats of each other if their Identity is equal.
 struct Identity {
     sim::StepKind kind = 0;
     sim::Subject message = sim::Subject::none;
@@ -53,14 +53,14 @@ Identity identity_of(const Recording& recording, const Step& step) {
     const model::StepContext context{recording, step};
     const model::Line line = context.line();
     const model::StepInfo& info = info_of(recording, step);
-    // A delivery has one wording the first time, and others later.
+    // Deliveries and starts of work are worded differently when repeated, so compare less of them.
     const bool has_varying_words =
         info.meaning == model::Meaning::delivered || step.kind == model::WorkStarted::kind;
     Identity identity{
         .kind = step.kind,
         .line = line_of(recording, step),
         .words = without_counters(has_varying_words ? line.who + line.what : context.sentence())};
-    // A crash is about its process, and only its cause tells the message.
+    // A crash has no message of its own, so take the message from its cause.
     const Step* const cause = recording.find(step.cause);
     if (model::is_run(step.subject))
         identity.message = step.subject;
@@ -95,7 +95,7 @@ std::vector<ChainLink> fold(const Recording& recording, const std::set<StepNumbe
     return chain;
 }
 
-/// The write that has decided what this step finds, or `no_step` if it reads nothing.
+/// The write that determined what this step reads, or `no_step` if the step reads nothing.
 StepNumber write_behind(const Recording& recording, const Step& read) {
     const StepNumber execution = executed_at(recording, read).number;
     const auto own = recording.remarks.find(read.number);

@@ -10,7 +10,7 @@ namespace redeliver::reports {
 
 namespace {
 
-/// Turns the times in columns of ages into how long ago they were.
+/// A copy of the tables in which each age column shows the elapsed time instead of a timestamp.
 std::vector<model::Table> with_ages(const scenarios::StateSnapshot& state) {
     using std::chrono::milliseconds;
     std::vector<model::Table> tables = state.tables;

@@ -68,9 +68,9 @@ StepNumber first_effect(const Recording& recording, const Step& fired) {
         if (first != nullptr && step.at != first->at) break;
         if (!caused.contains(step.cause)) continue;
         caused.insert(step.number);
-        // Work that a fault makes fail starts like any other.
+        // Skip WorkStarted: work that a fault makes fail still starts normally.
         if (!is_shown(recording, step) || step.as<model::WorkStarted>() != nullptr) continue;
-        // A server may finish the request at which a crash is due before the crash is recorded.
+        // Prefer the fault's own step: a server may finish a request before its crash is recorded.
         if (weight_of(recording, step) == weight_of_fault) return step.number;
         if (first == nullptr) first = &step;
     }
@@ -98,7 +98,8 @@ const Step* request_behind(const Recording& recording, const Step& step) {
         return nullptr;
     if (info.meaning == model::Meaning::settled) return cause;
     if (cause->subject != step.subject) return nullptr;
-    // A commit also lets the statements go on that have waited for its locks.
+    // A commit also unblocks statements that waited for its locks. If the server answers such a
+    // statement at this instant, the step may belong to that one, so name no request.
     for (const Step& later : recording.steps | std::views::drop(step.number)) {
         if (later.at != step.at) break;
         const Step* const answered = request_of(recording, later);

@@ -8,14 +8,14 @@
 #include "properties/checking/verdict.h"
 #include "sim/step.h"
 
-/// Follows the edges between the steps of a recorded trial.
+/// Follows the causal links between the steps of a recorded trial.
 namespace redeliver::reports {
 
 /// The StepInfo::weight of a crash, a lost reply and the like.
 inline constexpr std::uint32_t weight_of_fault = 100;
 
-/// Every step that a violation goes back to. The walk follows `cause` edges, `previous` edges
-/// within the same message, and the way from a refused request to the fault of its server.
+/// All steps that led to a violation. The walk follows `cause` edges, `previous` edges within the
+/// same message, and the link from a refused request to the fault of its server.
 std::set<sim::StepNumber> ancestry(const scenarios::Recording& recording,
                                    const properties::Verdict& verdict);
 
@@ -24,8 +24,8 @@ std::set<sim::StepNumber> ancestry(const scenarios::Recording& recording,
 sim::StepNumber first_effect(const scenarios::Recording& recording, std::uint32_t fault);
 sim::StepNumber first_effect(const scenarios::Recording& recording, const sim::Step& fired);
 
-/// The last crash, failover or partition that keeps this refused request from its server.
-/// `no_step` for any other step.
+/// For a refused request, the last crash, failover or partition that made its server unreachable.
+/// Returns `no_step` for any other step.
 sim::StepNumber obstacle_to(const scenarios::Recording& recording, const sim::Step& step);
 
 /// The `Sent` step of the request that a server executes in this step, or null.
@@ -38,16 +38,18 @@ sim::Step executed_at(const scenarios::Recording& recording, const sim::Step& st
 /// The `Sent` step that this `Replied` step answers. Null for any other step.
 const sim::Step* request_of(const scenarios::Recording& recording, const sim::Step& reply);
 
-/// The last decision of each setting that a violation goes back to, the latest first.
+/// For each setting, the last step of `ancestry` at which it decided something. The latest is
+/// first.
 std::vector<const sim::Step*> decisions_behind(const scenarios::Recording& recording,
                                                const std::set<sim::StepNumber>& ancestry);
 
-/// Of those, the last two that differ from the default. If none does, the last one about a message.
+/// The last two steps of decisions_behind whose setting is not at its default. If there are none,
+/// the last decision about a message, or else the last decision of all.
 std::vector<const sim::Step*> suspect_decisions(const scenarios::Recording& recording,
                                                 const std::set<sim::StepNumber>& ancestry);
 
-/// The fault or decision that a violation goes back to: the last FaultFired or Decided of its
-/// ancestry, or a crash that no fault has caused. `no_step` if there is none.
+/// The root cause of a violation: the last step in its ancestry that is a fired fault, a decision,
+/// or a crash that no fault caused. Returns `no_step` if there is none.
 sim::StepNumber root_of(const scenarios::Recording& recording, const properties::Verdict& verdict);
 
 }  // namespace redeliver::reports

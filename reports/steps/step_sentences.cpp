@@ -33,7 +33,7 @@ std::string length_text(sim::Duration time) {
     return sim::length(std::chrono::floor<std::chrono::milliseconds>(time));
 }
 
-/// `'call card' (key: fresh)`
+/// A handler line in quotes, with its options: `'call card' (key: fresh)`.
 std::string quoted(const HandlerLine& line) {
     return fmt::format("'{}'{}", line.words, line.options.empty() ? "" : " (" + line.options + ")");
 }
@@ -53,7 +53,7 @@ const HandlerLine* statement_behind(const Recording& recording, const Step& row,
     return nullptr;
 }
 
-/// `billing-1 runs 'call card'`, if a server executes this step for that handler.
+/// If a server executes this step for a client, names the request: `billing-1 runs 'call card'`.
 std::optional<std::string> requester_text(const Recording& recording, const Step& step) {
     const Step* const request = request_behind(recording, step);
     if (request == nullptr || !model::is_run(request->subject) ||
@@ -68,7 +68,7 @@ std::optional<std::string> requester_text(const Recording& recording, const Step
     if (operation == "COMMIT")
         if (const HandlerLine* const statement = statement_behind(recording, step, *request))
             return fmt::format("{} commits its {}", sender, quoted(*statement));
-    // A client library can send a request when its handler is at another step already.
+    // A client library may send a request after its handler has moved on to another line.
     const HandlerLine* const line = line_of(recording, *request);
     if (line == nullptr || line->request != operation) return {};
     const bool is_for_another = request->subject != step.subject;
@@ -76,7 +76,8 @@ std::optional<std::string> requester_text(const Recording& recording, const Step
                        is_for_another ? " for " + recording.text(request->subject) : "");
 }
 
-/// For a message that others have held up in its queue.
+/// A clause that says how long a message waited in its queue behind others. Empty unless this is
+/// its first delivery and the wait was long.
 std::string wait_text(const Recording& recording, const Step& delivery) {
     const Step* publish = recording.find(delivery.previous);
     while (publish != nullptr && info_of(recording, *publish).meaning != Meaning::published) {
@@ -96,8 +97,8 @@ std::string wait_text(const Recording& recording, const Step& delivery) {
 }
 
 std::string work_sentence(const Recording& recording, const Step& start, std::string text) {
-    // Executions are numbered for the message, so in a pipeline the second may be another
-    // handler's.
+    // Omit the execution number in a pipeline. It counts per message, so execution 2 may be another
+    // handler's first.
     if (!recording.handler_lines.empty())
         text = fmt::format("{} starts its work on {}", recording.text(start.actor),
                            recording.text(start.subject));
@@ -105,7 +106,8 @@ std::string work_sentence(const Recording& recording, const Step& start, std::st
     return end == nullptr ? text : text + ", which takes " + length_text(end->at - start.at);
 }
 
-/// Without handlers, only the broker's steps show how far a message got.
+/// Says that a message was never published or never delivered, if that is so. For systems without
+/// handlers, where only the broker's steps show how far a message got.
 std::optional<std::string> undelivered_sentence(const Recording& recording, sim::Subject message) {
     if (!model::is_run(message)) return {};
     bool is_published = false;
@@ -119,7 +121,7 @@ std::optional<std::string> undelivered_sentence(const Recording& recording, sim:
         has_readers |= meaning == Meaning::delivered;
     }
     if (is_published) return "no consumer ever gets " + recording.text(message);
-    // A system may have a broker that it does not use.
+    // If nothing is ever delivered, the system may not use its broker at all.
     if (!has_readers && recording.first(model::Role::gateway) == sim::NodeId::none) return {};
     return recording.text(message) + " is never published";
 }
@@ -154,11 +156,11 @@ std::string step_sentence(const Recording& recording, const Step& step) {
         text.starts_with(actor))
         return "the user " + text.substr(actor.size());
 
-    // Two threads of a process can have the same message, so only the request tells the line.
+    // Two threads of a process can hold the same message, so find the line from the request.
     const Step* const request = request_of(recording, executed_at(recording, step));
     const HandlerLine* const line = line_of(recording, request == nullptr ? step : *request);
     if (line == nullptr) return text;
-    // A broker has its own verb for this, such as to delete or to commit.
+    // Each broker has its own verb for an ack, such as delete or commit, so add the story's word.
     if (line->words == "ack" && meaning == Meaning::settled)
         return fmt::format("{} ('ack' in {})", text, line->handler);
     if (const std::size_t at = text.find(' ' + line->request + ' ');

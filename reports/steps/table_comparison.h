@@ -8,8 +8,8 @@
 
 namespace redeliver::reports {
 
-/// The tables of `after` with what differs from `before` marked. Tables are told apart by their
-/// titles; one that is only in `before` comes last, with all its rows removed.
+/// The tables of `after`, with the differences from `before` marked. Tables are matched by title. A
+/// table that is only in `before` comes last, with all its rows marked as removed.
 std::vector<StateTable> compare_tables(const std::vector<model::Table>& before,
                                        const std::vector<model::Table>& after);
 

@@ -24,7 +24,8 @@ using sim::Step;
 using sim::StepNumber;
 using Access = Recording::Remark::Access;
 
-// Limits for StepInfo::weight.
+// Thresholds of StepInfo::weight. A step needs `lightest_of_message` to enter the chain, or
+// `lightest_of_no_message` if it is about no message. Reads rank as `weight_of_read`.
 constexpr std::uint32_t lightest_of_message = 50;
 constexpr std::uint32_t lightest_of_no_message = 78;
 constexpr std::uint32_t weight_of_read = 85;
@@ -126,7 +127,7 @@ private:
         if (const auto* const work = step.as<model::WorkFinished>())
             return work->result == model::WorkResult::failed && !is_cause_of_crash(step);
         if (step.as<model::WorkStarted>() != nullptr) return false;
-        // A confirmation repeats the publish, unless the broker does not keep its word.
+        // A broker's confirmation adds nothing to the publish, unless the broker lost the message.
         if (info.meaning == Meaning::accepted && info.node == nullptr)
             return info.weight >= lightest_of_message && is_lost_by_broker(step.subject);
         return info.weight >= lightest_of_message && is_shown(recording_, step);
@@ -155,8 +156,8 @@ private:
                 chosen_.insert(step->number);
     }
 
-    /// A missing effect has no step. In its place stand the last delivery and all that follows it,
-    /// and the polls that should have found the message.
+    /// For a missing effect, which has no step of its own, requires the last delivery and the
+    /// chosen steps after it. Also adds the polls that should have found the message.
     void add_last_attempt() {
         for (const Step* const step : steps_of_messages_ | std::views::reverse) {
             if (!is_main(*step) || !chosen_.contains(step->number)) continue;
@@ -187,7 +188,7 @@ private:
         for (const Step& step : recording_.steps | std::views::take(horizon_)) {
             if (step.as<sim::FaultFired>() != nullptr) {
                 const StepNumber effect = first_effect(recording_, step);
-                // No edge leads to an admin command, although its effect lasts.
+                // An admin command has a lasting effect, but no causal edge leads back to it.
                 const auto* const disturbed = recording_.find(effect)->as<sim::Disturbed>();
                 const bool is_command =
                     disturbed != nullptr && disturbed->what == sim::Disturbed::What::ordered;
@@ -216,7 +217,7 @@ private:
             if (!decision_at(*step).is_default) chosen_.insert(step->number);
     }
 
-    /// Rebalances, elections and the like, while the messages were under way.
+    /// Adds rebalances, elections and the like that happened while the messages were in flight.
     void add_steps_of_no_message() {
         if (chosen_.empty() || steps_of_messages_.empty()) return;
         std::set<sim::NodeId> actors;
@@ -235,8 +236,8 @@ private:
         }
     }
 
-    /// If a server has lost nothing of these messages, the fault matters for what else it has lost,
-    /// such as a consumer group.
+    /// If no data of the involved messages was lost, adds what else a needed fault made a server
+    /// lose, such as a consumer group.
     void add_other_losses() {
         const auto is_loss = [&](const Step* step) {
             return info_of(recording_, *step).mark == Mark::forgot ||
@@ -250,7 +251,7 @@ private:
             }
     }
 
-    /// A read or a refusal makes no sense without the write or the outage behind it.
+    /// Adds the write behind each chosen read, and the outage behind each refused request.
     void add_dependencies() {
         for (const StepNumber number : std::set(chosen_)) {
             const Step& step = *recording_.find(number);
@@ -261,8 +262,8 @@ private:
         }
     }
 
-    /// One request can leave a step in the server, its reply, and what the client makes of that.
-    /// The last of them says it all.
+    /// Removes redundant steps. One request can appear as a step in the server, as the reply, and
+    /// as the client's reaction. The last of these is enough.
     void drop_echoes() {
         for (const StepNumber number : std::set(chosen_)) {
             const Step& step = *recording_.find(number);
@@ -298,8 +299,8 @@ private:
                (is_own_row || recording_.acceptances.contains(other.number));
     }
 
-    /// The start of some work, or an uncommitted write, only matters if something happens before it
-    /// is over.
+    /// Adds uncommitted writes and starts of work if another chosen step happens before they end.
+    /// Also adds the start of work that takes long.
     void add_windows() {
         std::vector<StepNumber> starts;
         const auto is_eventful = [&](StepNumber start, StepNumber end) {
@@ -326,7 +327,8 @@ private:
             const auto is_required = [&](StepNumber each) { return required_.contains(each); };
             const Recording::Remark& remark = remark_on(step);
             const bool is_read = !remark.sentence.empty() || !remark.finding.empty();
-            // A publish causes all that follows it, and an acknowledgement ends only its attempt.
+            // Rank a publish high, because it causes all that follows. Rank an acknowledgement low,
+            // because it only ends one attempt.
             const Meaning meaning = info_of(recording_, step).meaning;
             const std::uint32_t weight = is_read || meaning == Meaning::published ? weight_of_read
                                          : meaning == Meaning::settled
@@ -348,7 +350,7 @@ private:
     const properties::Verdict& verdict_;
     const Clues& clues_;
     bool is_owed_;
-    /// No later step can have caused the violation.
+    /// The last step that can have caused the violation.
     StepNumber horizon_;
     std::set<StepNumber> ancestry_;
     InvolvedMessages messages_;

@@ -5,7 +5,7 @@
 namespace redeliver::reports {
 namespace {
 
-/// `MailSent` and `mail_sent` become the same.
+/// Keeps only letters and digits, in lower case, so that `MailSent` matches `mail_sent`.
 std::string letters_of(std::string_view name) {
     std::string letters;
     for (const char each : name)
@@ -22,7 +22,8 @@ std::string first_promised(const Trace& trace, std::initializer_list<std::string
     return {};
 }
 
-/// The event whose number is promised, or else the first about which anything is promised.
+/// The event that a promise counts, as in `charged_at_most_once`. If no promise counts one, the
+/// first event that any other promise is about.
 std::string counted_event(const Trace& trace) {
     std::string counted =
         first_promised(trace, {"_at_most_once", "_exactly_once", "_at_least_once", "_none_lost"});
@@ -37,7 +38,8 @@ std::string counted_event(const Trace& trace) {
 void derive_effects(Trace& trace) {
     const std::string event = counted_event(trace);
     for (TraceStep& step : trace.steps) {
-        // `Charged`, `row in payments`, `row in payments (Charged)`, or `call to card`.
+        // Extract the event's name. `what` looks like `Charged`, `row in payments`, `row in
+        // payments (Charged)`, or `call to card`.
         std::string_view what = step.what;
         if (constexpr std::string_view row = "row in "; what.starts_with(row))
             what.remove_prefix(what.ends_with(')') ? what.rfind('(') + 1 : row.size());

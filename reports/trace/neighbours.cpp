@@ -20,7 +20,7 @@ using scenarios::OneChange;
 using scenarios::Recording;
 using scenarios::TrialResult;
 
-/// Whether numbers that stand for names and nodes mean the same in both, as far as both have them.
+/// Whether both recordings have the same nodes, and give the same ids to the names that both have.
 bool speak_alike(const Recording& one, const Recording& other) {
     const auto shared = std::min(one.names.size(), other.names.size());
     return one.nodes == other.nodes && std::ranges::equal(one.names | std::views::take(shared),
@@ -32,13 +32,13 @@ bool say_the_same(const TraceStep& one, const TraceStep& other) {
            one.about == other.about;
 }
 
-/// Where its steps first say something else than those of the trial.
+/// The first step of `neighbour` that differs from the trial's, or `no_step`.
 sim::StepNumber first_difference(const Recording& trial, const Recording& neighbour) {
     const bool alike = speak_alike(trial, neighbour);
     for (std::size_t i = 0; i < neighbour.steps.size(); ++i) {
         const sim::Step& step = neighbour.steps[i];
         if (i >= trial.steps.size()) return step.number;
-        // Most are equal to the last bit, and words are slow.
+        // Compare bytes first: most steps are identical, and building their text is slow.
         const bool is_equal = alike && std::memcmp(&trial.steps[i], &step, sizeof(sim::Step)) == 0;
         if (!is_equal &&
             !say_the_same(trace_step(trial, trial.steps[i]), trace_step(neighbour, step)))
@@ -47,7 +47,7 @@ sim::StepNumber first_difference(const Recording& trial, const Recording& neighb
     return sim::no_step;
 }
 
-/// What a timeline shows of it; nothing when that is too much to keep.
+/// The steps that a timeline shows. Empty if there are too many to keep.
 std::vector<TraceStep> shown_steps(const Recording& recording) {
     std::vector<const sim::Step*> steps;
     for (const sim::Step& step : recording.steps) {
@@ -73,7 +73,7 @@ std::string title_of(const scenarios::Variation& change) {
     return change.is_fix() ? title + limits_text(change) : title;
 }
 
-/// What `replay` takes to show it.
+/// The `replay` option that applies this change.
 std::string option_of(const OneChange& change) {
     if (change.without_fault) return fmt::format("--without-fault {}", *change.without_fault + 1);
     return fmt::format("--set {}", shell_word(change.setting()));
@@ -136,7 +136,7 @@ void add_explanation(const WhyBroken& why, const std::string& replay, Trace& tra
         added.closest.push_back(rejection_text(each));
     const scenarios::LastChance& chance = explanation.last_chance;
     TraceChance& last = added.chance.emplace();
-    // The trials may have been used up before any future was tried.
+    // The budget may have run out before any continuation was tried.
     last.futures = chance.back_to == sim::no_step ? 0 : chance.futures;
     last.after = chance.after;
     last.is_halved = chance.search == scenarios::LastChance::Search::halving;

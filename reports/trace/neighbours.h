@@ -9,25 +9,27 @@
 
 namespace redeliver::reports {
 
-/// Fewest and most trials with one thing changed that a trace keeps, as far as there are so many.
+/// How many neighbours (reruns of the trial with one change) a trace keeps. Those that are
+/// identical to the trial are kept only to reach the minimum.
 inline constexpr std::size_t fewest_neighbours = 20;
 inline constexpr std::size_t most_neighbours = 60;
 
-/// Of all neighbours together, steps that a trace keeps: beyond, they keep what came of them only.
+/// The most steps that a trace keeps for all neighbours together. Further ones keep only results.
 inline constexpr std::size_t most_neighbour_steps = 6'000;
 
-/// The neighbours of a trial as its trace has them. They are taken one at a time, since the steps
-/// of all are too many to hold.
+/// Collects the neighbours of a trial for its trace. They are added one at a time, because all
+/// their recordings would not fit in memory.
 class NeighboursOfTrace {
 public:
-    /// `trial` is that of the trace, and `replay` the command that shows it, to which options are
-    /// added.
+    /// `trial` is the recording of the traced trial. `replay` is the command that replays it, to
+    /// which each neighbour appends its options.
     NeighboursOfTrace(const scenarios::Recording& trial, std::string replay)
         : trial_(trial), replay_(std::move(replay)) {}
 
     void add(const scenarios::Neighbour& neighbour);
 
-    /// First come those that tell why, then those that went another way than the trial.
+    /// Returns the neighbours to keep. Removed faults and suggested fixes come first, then other
+    /// changes that made the trial differ.
     std::vector<TraceNeighbour> take() &&;
 
 private:
@@ -41,7 +43,7 @@ private:
     std::vector<Found> all_;
 };
 
-/// Adds what an explanation found, and says of each fault whether it is needed.
+/// Adds the explanation's findings to the trace, and marks each fault as needed or not.
 void add_explanation(const WhyBroken& why, const std::string& replay, Trace& trace);
 
 }  // namespace redeliver::reports

@@ -1,5 +1,5 @@
-// Traces of versions 2 and 3 knew one Redis and one database, and left it to their readers to know
-// the kinds of step and the titles of tables. This is the only file of the reports that does.
+// Upgrades older traces. Versions 2 and 3 assume one Redis and one database, and expect readers to
+// know the kinds of step and the titles of tables. No other file of the reports has that knowledge.
 
 #include <algorithm>
 #include <array>
@@ -13,7 +13,7 @@ namespace {
 
 struct OlderKind {
     std::string_view kind;
-    std::string_view role;  ///< Of the node where such a step happens.
+    std::string_view role;  ///< The role of the node at which such a step happens.
     std::string_view meaning = {};
 };
 
@@ -44,13 +44,14 @@ std::string only_node_with_role(const Trace& trace, std::string_view role) {
     return found == trace.nodes.end() ? std::string() : found->name;
 }
 
-/// Trimming drops a message only if a group had not read it, which the step's mark says.
+/// Whether the step loses a message. Trimming does so only if a group had not read the entry, and
+/// the step is then marked `forgot`.
 bool loses_an_entry(const TraceStep& step) {
     return (step.kind == "EntryRemoved" && step.mark == "forgot") ||
            (step.kind == "BrokerForgot" && step.how.find("the entry is gone") != std::string::npos);
 }
 
-/// `cause` is null if the trace does not hold it.
+/// Fills in the step's `meaning` and `node`. `cause` is null if the trace does not hold it.
 void derive_step(const Trace& trace, const TraceStep* cause, TraceStep& step) {
     const auto known = std::ranges::find(older_kinds, step.kind, &OlderKind::kind);
     if (known == older_kinds.end()) return;

@@ -14,7 +14,8 @@ const model::Table* table_with_title(const std::vector<model::Table>& tables,
     return found == tables.end() ? nullptr : &*found;
 }
 
-/// Both are sorted in the same way, by a first cell that is unique.
+/// The row changes that turn `before` into `after`. Both must be sorted in the same way, by a first
+/// cell that is unique.
 std::vector<RowChange> changes_of_rows(const model::Table& before, const model::Table& after) {
     using Kind = RowChange::Kind;
     const auto is_gone = [&](const std::vector<std::string>& row) {

@@ -6,11 +6,11 @@
 
 #include "reports/trace/trace.h"
 
-/// Only for the .cpp files that write and read traces: what each line of the file holds.
+/// The fields of each line of a trace file. Only for the .cpp files that write and read traces.
 namespace redeliver::reports {
 
-// One list of fields for each kind of object serves both ways: `fields(archive, object)` names
-// them, and the archive reads or writes.
+// Each type has one list of fields for both reading and writing: `fields(archive, object)` passes
+// every field to the archive, which reads or writes it.
 
 template <class A, class T>
 void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceNode> {
@@ -202,7 +202,7 @@ void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, model::H
     in("depth", it.depth);
 }
 
-/// Of the first line; the version and the number of steps are seen to apart.
+/// The fields of the file's first line. The version and the step count are handled separately.
 template <class A, class T>
 void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, Trace> {
     in.always("story", it.story);

@@ -1,4 +1,4 @@
-// A trace as a file: JSON Lines.
+// Writes a trace as JSON Lines: one header line, then one line per step.
 
 #include "reports/text/json_text.h"
 #include "reports/text/words.h"
@@ -32,7 +32,7 @@ Json json_of(const std::optional<T>& value);
 template <Record T>
 Json json_of(const T& value);
 
-/// Leaves out what says nothing, to keep lines short.
+/// Writes the fields of a record. Omits empty and default values, to keep lines short.
 class Writer {
 public:
     template <class T>

@@ -9,21 +9,21 @@
 #include "reports/trace/trace.h"
 #include "reports/trial/trial_report.h"
 
-/// How a trial becomes a trace. Whoever only reads traces does without, and compiles in half the
-/// time.
+/// Builds a trace from a trial. This header is separate so that code which only reads traces need
+/// not include it, and compiles in half the time.
 namespace redeliver::reports {
 
-/// A promise that the trial broke, and what was found out by running it in other ways.
+/// A promise that the trial broke, and the explanation found by rerunning the trial with changes.
 struct WhyBroken {
     std::string promise;
     scenarios::Explanation explanation;
 };
 
-/// A step of a recording, without what it did to tables.
+/// Converts a recorded step into a TraceStep, without its changes to tables.
 TraceStep trace_step(const scenarios::Recording& recording, const sim::Step& step);
 
-/// Everything that the trial itself says. `states` are its own, for the tables.
-/// Sentences about a promise that is explained are told as the explanation tells them.
+/// Builds the trace of one trial, without neighbours. `states` supplies that trial's tables. If
+/// `why` is given, the sentences about its promise use the explanation's findings.
 Trace trace_of(const Trial& trial, const scenarios::States& states,
                const std::optional<WhyBroken>& why = {}, const TraceWindow& window = {});
 

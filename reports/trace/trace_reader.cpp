@@ -1,4 +1,4 @@
-// A trace from a file of JSON Lines.
+// Reads a trace from a JSON Lines file.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -27,13 +27,13 @@ using scenarios::BadInput;
 using scenarios::json::Value;
 using Kind = Value::Kind;
 
-/// Builds the value of a line from the library's events. scenarios::json::parse allows fewer values
-/// than the first line of a long trial has.
+/// Builds the Value of one line from nlohmann's SAX events. scenarios::json::parse cannot be used,
+/// because it allows fewer values than the first line of a long trace has.
 class LineBuilder {
 public:
     Value root;
 
-    // As the library calls them.
+    // The SAX interface that nlohmann::json::sax_parse calls.
 
     bool null() { return add({.kind = Kind::null}); }
     bool boolean(bool is_true) {
@@ -69,7 +69,8 @@ private:
     bool add_number(const Json& number) {
         return add({.kind = Kind::number, .text = number.text()});
     }
-    /// Stays where it is while it is open: only the innermost one grows.
+    /// Starts a list or object. The pointers in `open_` stay valid, because only the innermost
+    /// container grows.
     bool open(Kind kind) {
         if (open_.size() == scenarios::json::max_nesting) return false;
         open_.push_back(&place({.kind = kind}));
@@ -84,7 +85,7 @@ private:
     std::vector<Value*> open_;
 };
 
-/// As a refusal quotes it.
+/// Converts a parsed value back to JSON, so that an error message can quote it.
 Json json_of_found(const Value& found) {
     switch (found.kind) {
     case Kind::null: return Json();
@@ -99,13 +100,13 @@ Json json_of_found(const Value& found) {
     return object;
 }
 
-/// Where reading has got to. There is one for each line, which moves along, since a path for each
-/// value would be made for nothing: a file is refused once.
+/// The current position in the file, for error messages. One Spot per line is updated as reading
+/// goes on. Building a path for every value would be wasted, because at most one error is reported.
 class Spot {
 public:
     Spot(const std::string& file, std::uint32_t line) : place_{.file = file, .line = line} {}
 
-    /// Into a member or an item; gives back what `leave` takes.
+    /// Descends into a member or list item. Pass the result to `leave` to go back.
     std::size_t enter(std::string_view key) {
         const std::size_t outside = place_.pointer.size();
         place_.pointer.append(1, '/').append(key);
@@ -219,7 +220,7 @@ public:
         spot_.leave(outside);
     }
 
-    /// Members that nobody asked for, and those of a key that was there before.
+    /// Throws BadInput if the object has an unknown or duplicate key.
     void refuse_others() const {
         for (const Value& each : json_.children) {
             if (std::ranges::count(known_, each.key) == 0)
@@ -259,10 +260,10 @@ Value parse_line(const Spot& spot, std::string_view line) {
     return std::move(builder.root);
 }
 
-/// The first and the last step that are to follow.
+/// The numbers of the first and the last step that the file contains.
 using Window = std::array<std::uint32_t, 2>;
 
-/// Of a trace of which some steps were left out; otherwise all of them follow.
+/// Reads the `window` of a trace that holds only some steps. Without one, all steps are present.
 Window read_window(Spot& spot, Reader& reader, const Value& json, std::uint32_t steps) {
     std::optional<std::vector<std::uint32_t>> ends;
     reader("window", ends);
@@ -274,7 +275,7 @@ Window read_window(Spot& spot, Reader& reader, const Value& json, std::uint32_t 
     spot.refuse(*json.find("window"), fmt::format("a first and a last step from 1 to {}", steps));
 }
 
-/// Gives a trace of version 2 what it said in other words, or left to the reader.
+/// Upgrades a version 2 trace: derives the fields that this version did not store.
 void bring_up_to_date(Trace& trace) {
     std::vector<std::string_view> shown;
     for (TracePromise& promise : trace.promises) {
@@ -289,7 +290,7 @@ void bring_up_to_date(Trace& trace) {
     trace.harm = harm_of(shown, trace.totals["lost"] > 0, trace.totals["duplicated"] > 0);
 }
 
-/// Reads the first line, and says which steps are to follow.
+/// Reads the first line, and returns the range of steps that the other lines must hold.
 Window read_head(Spot& spot, const Value& json, Trace& trace, std::uint32_t& version) {
     if (json.kind != Kind::object || json.find("trace") == nullptr)
         spot.refuse("found no trace, allowed is a file that redeliver report wrote");

@@ -10,8 +10,8 @@ namespace redeliver::reports {
 
 namespace {
 
-/// Rows of the tables times steps of the window. All rows are compared after every command that a
-/// server runs, and so many take about two seconds.
+/// The limit on table rows times steps in the window. All rows are compared after every command
+/// that a server runs, and this many comparisons take about two seconds.
 constexpr std::uint64_t most_row_steps = 10'000'000;
 
 std::uint64_t rows_of(const scenarios::StateSnapshot& state) {
@@ -20,8 +20,8 @@ std::uint64_t rows_of(const scenarios::StateSnapshot& state) {
     return rows;
 }
 
-/// As trace_of, but starts again with a smaller window if the tables at the first step are
-/// too large for this one.
+/// Like trace_of, but starts again with a smaller window if the tables are too large for this one.
+/// Their size is measured at the first step.
 Trace fitted_trace_of(const Trial& trial, const scenarios::States& states,
                       const std::optional<WhyBroken>& why, TraceWindow window) {
     std::optional<std::uint64_t> rows;
@@ -29,7 +29,7 @@ Trace fitted_trace_of(const Trial& trial, const scenarios::States& states,
     const auto checked_states = [&](sim::StepNumber first, sim::StepNumber last,
                                     const scenarios::StateVisitor& visit) {
         states(first, last, [&](const auto& state) {
-            if (!visit(state)) return false;  // The trace goes without tables.
+            if (!visit(state)) return false;  // trace_of wants no more tables.
             if (!rows) rows = rows_of(state);
             fits = *rows * (last - first) <= most_row_steps;
             return fits;

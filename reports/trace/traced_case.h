@@ -14,12 +14,12 @@ namespace redeliver::reports {
 
 /// Whether a trace may hold fewer steps than its window allows.
 enum class WindowSize : std::uint8_t {
-    fitted,  ///< fewer where the tables are so large that all steps would take a long time
+    fitted,  ///< fewer steps, if the tables are so large that tracing all would be slow
     exact
 };
 
-/// The trace of a case, with the trials around it. `replay` is the command that shows it. Throws
-/// BadInput for a window round a step that there is not.
+/// The trace of a case, with its neighbours (reruns with one change). `replay` is the command that
+/// replays the case. Throws BadInput if `window.around` is beyond the trial's last step.
 Trace traced_case(scenarios::TrialRunner& runner, const scenarios::Case& of,
                   const std::optional<WhyBroken>& why, const std::string& replay,
                   scenarios::Hints hints, const TraceWindow& window = {},

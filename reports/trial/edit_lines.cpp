@@ -42,7 +42,7 @@ void flatten(const Value& value, const std::string& margin, StepLines& lines) {
     }
 }
 
-/// Nothing if the value of the setting holds no steps.
+/// Parses a setting's JSON value into one line per step. Returns nothing if it holds no steps.
 std::optional<StepLines> step_lines(const std::string& setting) {
     if (!setting.starts_with('[') && !setting.starts_with('{')) return {};
     const Value value = scenarios::json::parse(setting, "a repair");
@@ -52,9 +52,9 @@ std::optional<StepLines> step_lines(const std::string& setting) {
     return lines;
 }
 
-/// Keeps the longest common subsequence, and marks all other lines.
+/// A line diff: keeps the longest common subsequence, and marks the rest as removed or added.
 std::vector<EditLine> difference(const StepLines& before, const StepLines& after) {
-    // At [i][j], the lines that `before` from i on and `after` from j on have in common.
+    // common[i][j] is the length of the longest common subsequence of before[i..] and after[j..].
     std::vector common(before.size() + 1, std::vector<std::size_t>(after.size() + 1));
     for (std::size_t i = before.size(); i-- > 0;)
         for (std::size_t j = after.size(); j-- > 0;)

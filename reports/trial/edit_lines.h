@@ -19,7 +19,7 @@ namespace redeliver::reports {
 struct EditLine {
     enum class Change : std::uint8_t { none, removed, added };
     Change change = Change::none;
-    std::string text;  ///< With its sign and its indentation.
+    std::string text;  ///< Includes the `+` or `-` and the indentation.
 };
 
 std::vector<EditLine> edit_lines(const scenarios::Variation::Edit& edit);

@@ -49,7 +49,7 @@ std::string_view word(Variation::Origin origin) {
     return "?";
 }
 
-/// The command that shows something again; without a file there is none.
+/// Adds a replay command to `json`, if the case has a file to replay.
 void add_command(Json& json, const ExplainedCase& explained,
                  const std::function<std::string()>& command) {
     if (explained.file) json.add("command", command());

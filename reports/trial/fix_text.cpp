@@ -12,7 +12,7 @@ namespace redeliver::reports {
 
 namespace {
 
-/// Rounded down, because it is a promise.
+/// The longest outage that a change survives, in words. Rounded down, so as not to overstate it.
 std::string outage_text(sim::Duration time) {
     const auto seconds = static_cast<std::uint64_t>(time / std::chrono::seconds{1});
     if (seconds == 0) return "less than a second";
@@ -98,7 +98,7 @@ std::string check_text(const scenarios::Variation& change, std::size_t margin, c
     };
     for (const std::string& sentence : change.check->remains)
         add(text.empty() ? "remains" : "", sentence);
-    // A command is not wrapped, because it is to be copied.
+    // Do not wrap the command, so that the user can copy it.
     text += fmt::format("{:{}}{:{}}{}\n", "", margin, "check", fix_label_width,
                         scenarios::printable(change.check->command));
     if (const auto trials = change.check->stopped_after)

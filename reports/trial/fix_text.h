@@ -6,25 +6,26 @@
 #include "explore/explain/explain.h"
 #include "reports/text/look.h"
 
-/// The words for a suggested change, in the terminal and on pages.
+/// Formats suggested changes, for the terminal and for HTML pages.
 namespace redeliver::reports {
 
 /// `passes` for a fix, `unproven` if the budget ran out, and else `helps`.
 std::string_view fix_label(const scenarios::Variation& change);
-/// `--set a=1 --set 'b=[2]'`
+/// The change as command-line options: `--set a=1 --set 'b=[2]'`.
 std::string set_options(const scenarios::Variation& change);
-/// What it does not survive, with `; ` before each limit. It may be empty.
+/// The limits of a change, such as a fault that it does not survive, each after `; `. May be empty.
 std::string limits_text(const scenarios::Variation& change);
 /// The sentence of a named repair, or `worker.claim=never (now fresh_first)`, with its limits.
 std::string fix_summary(const scenarios::Variation& change);
-/// How many trials with a single fault it took.
+/// Says how many single-fault trials the proof ran, and whether the budget ran out.
 std::string proof_text(const scenarios::Proof& proof);
-/// The added and removed steps and values, each line moved to the right by `indent` columns.
+/// The change as a diff of steps and values, indented by `indent` columns.
 std::string edits_text(const scenarios::Variation& change, std::size_t indent, const Look& look);
-/// The lines `remains` and `check`, with their labels in column `margin`. Empty without a check.
+/// The `remains` and `check` lines of `change.check`, with their labels in column `margin`. Empty
+/// if the change has no check.
 std::string check_text(const scenarios::Variation& change, std::size_t margin, const Look& look);
 
-/// `relay=delete; but sent_at_most_once then breaks in seed 7`
+/// A rejected change and the reason: `relay=delete; but sent_at_most_once then breaks in seed 7`.
 std::string rejection_text(const scenarios::Rejection& rejection);
 /// The line `no fix` with the number of changes, and its label in column `margin`.
 std::string no_fix_line(const scenarios::Explanation& explanation, std::size_t margin,

@@ -7,18 +7,19 @@
 #include "properties/delivery/outcomes.h"
 #include "reports/text/json_text.h"
 
-/// What became of messages, in words and numbers.
+/// Formats the outcomes of messages, such as losses, duplicates and waits, as text and JSON.
 namespace redeliver::reports {
 
-/// `31s`; `never` for one that nobody waited to the end of.
+/// A waiting time such as `31s`, or `never` for a message that got no answer.
 std::string wait_text(const std::optional<sim::Duration>& waited);
 
-/// `of 300 messages 287 were lost, none was answered twice, and 3 were worked on twice; half had
-/// their answer within 130ms, 99 % within 31s`
+/// A one-line summary, such as
+/// `300 messages, 2 lost, 0 answered twice, 3 worked twice; p50 130ms, p99 31s`.
 std::string outcomes_text(const properties::Outcomes& outcomes);
 
-/// The seeds of the whole story, how many broke the promise without the change, and only those
-/// numbers that the change moves, such as `lost 3 -> 0, longest wait never -> 31s`.
+/// Says how many seeds of the whole story were run, and how many broke the promise without the
+/// change. Then lists the numbers that the change affects: `lost 3 -> 0, longest wait never ->
+/// 31s`.
 std::string price_text(const scenarios::Price& price);
 
 Json outcomes_json(const properties::Outcomes& outcomes);

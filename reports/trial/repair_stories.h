@@ -8,14 +8,15 @@
 
 namespace redeliver::reports {
 
-/// An included story that shows how to keep a promise which a headline story breaks. The search for
-/// fixes cannot offer these: they are another design, or they survive only some faults.
+/// A built-in story that shows how to keep a promise which one of the introductory stories breaks.
+/// The search for fixes cannot offer these: they use another design, or survive only some faults.
 struct RepairStory {
     std::string_view broken_story;
     std::string_view broken_promise;
     std::string_view name;
-    std::string_view keeps;  ///< The same promise, by its name in the system of the repair.
-    std::string_view how;    ///< Follows `NAME, which keeps PROMISE`, and gives the limits.
+    std::string_view keeps;  ///< The name of the corresponding promise in the repaired story.
+    /// How, and with which limits. Printed after `NAME, which keeps PROMISE`.
+    std::string_view how;
 };
 
 std::span<const RepairStory> repair_stories();

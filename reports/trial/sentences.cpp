@@ -31,18 +31,18 @@ using scenarios::Recording;
 using sim::Step;
 using sim::StepNumber;
 
-/// `worker.claim` of `worker.claim=never`.
+/// The path of the change's setting: `worker.claim` for `worker.claim=never`.
 std::string_view path_in(const scenarios::Variation& variation) {
     return std::string_view(variation.setting).substr(0, variation.setting.find('='));
 }
 
-/// The nearest value that keeps the promise, where that is the repair or the usual value and all
-/// faults strike. Any other may have little to do with the cause.
+/// The suggested value to mention as the cause. It must be the story's repair or a default, and all
+/// faults must still fire with it. Any other change may have little to do with the cause.
 std::optional<scenarios::Variation> nearest(const scenarios::Explanation& explanation) {
     using scenarios::Variation;
     const std::vector<Variation> all = explanation.suggestions();
     if (all.empty()) return {};
-    // A fix may combine the value with another one.
+    // Look for the single value, because the best fix may combine it with another.
     const auto origin = std::ranges::count(all, Variation::Origin::repair, &Variation::origin) > 0
                             ? Variation::Origin::repair
                             : all.front().origin;
@@ -78,14 +78,15 @@ Clues clues_in(const scenarios::Explanation& explanation, const Trial& trial) {
     for (std::uint32_t fault = 0; fault < explanation.faults.size(); ++fault)
         if (explanation.faults[fault].need == scenarios::FaultNeed::Need::needed)
             needed.push_back(fault);
-    // Of two faults that each do the damage alone, neither is needed, and yet one is its cause.
+    // If either of two faults causes the violation alone, neither counts as needed, although one is
+    // the cause. So leave `faults` unset if the plan has faults but none is needed.
     if (!needed.empty() || (explanation.trials > 0 && trial.plan.faults.empty()))
         clues.faults = needed;
     if (const auto variation = nearest(explanation)) clues.setting = path_in(*variation);
     return clues;
 }
 
-/// `; with skip_done the promise holds`.
+/// A suffix that names the fixing value: `; with skip_done the promise holds`.
 std::string with_other_value(const scenarios::Variation& variation) {
     return fmt::format("; with {} the promise holds",
                        variation.setting.substr(path_in(variation).size() + 1));
@@ -100,7 +101,8 @@ void name_fault(std::string& text, std::uint32_t fault, const sim::Fault& what, 
         text += ", " + name;
 }
 
-/// A crash or a pause between two requests cuts none off that would say where it was.
+/// Adds to `text` where the fault fired. Needed for a crash or pause between two requests, because
+/// no interrupted request shows the place.
 void name_place(std::string& text, const Trial& trial, const Step& step) {
     const Recording& recording = *trial.result.recording;
     const Step* const cause = find_step(recording, step.cause);
@@ -119,7 +121,8 @@ void name_place(std::string& text, const Trial& trial, const Step& step) {
     text.insert(std::min(text.rfind(", fault "), text.size()), " " + when);
 }
 
-/// `; it also holds message-1`, for the messages of the chain that a crash hits as bystanders.
+/// A suffix such as `; worker-1 also holds message-1`. It names the other messages of the chain
+/// that the process held when it crashed.
 std::string bystanders_text(const Recording& recording, const Step& crash,
                             const std::set<sim::Subject>& held,
                             const std::vector<ChainLink>& chain) {
@@ -159,7 +162,7 @@ std::string repeats_text(const Recording& recording, const ChainLink& link) {
         moment(executed_at(recording, *find_step(recording, link.repeats.back())).at));
 }
 
-/// The publishes of the chain's messages that have no step, by the step that follows each.
+/// Sentences for buffered publishes of the chain's messages, keyed by the step that follows each.
 std::map<StepNumber, std::string> buffered_in(const Recording& recording,
                                               const std::vector<ChainLink>& chain) {
     std::set<sim::Subject> messages;
@@ -256,7 +259,7 @@ std::vector<Sentence> sentences(const Trial& trial, const scenarios::PromiseVerd
         all.push_back(
             {link.step, executed_at(recording, step).at,
              with_fault_in_brackets(std::move(text)) + "." + repeats_text(recording, link)});
-        // What is owed in the end is owed at any time after the last thing that happened.
+        // A missing effect has no time of its own, so date the conclusion at the latest step shown.
         const StepNumber last = link.repeats.empty() ? link.step : link.repeats.back();
         at = std::max(at, executed_at(recording, *find_step(recording, last)).at);
     }

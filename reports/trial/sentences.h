@@ -14,24 +14,24 @@
 
 namespace redeliver::reports {
 
-/// One sentence of how a promise came to be broken, and the step that it tells of.
+/// One sentence in the explanation of a violation, and the step that it describes.
 struct Sentence {
     sim::StepNumber step;
     sim::Instant at;
     std::string text;
 };
 
-/// As documents have it.
+/// A sentence as it appears in JSON output.
 Json sentence_json(const Sentence& sentence);
 
-/// The chain of `why` in sentences, given what the explanation has found. Each needed fault has a
-/// sentence that names it, and the last sentence says which message broke the promise. Empty unless
-/// the verdict is a violation that names a step. The trial must have its recording.
+/// Turns the steps that `why` chooses into sentences, using the explanation's findings. Each needed
+/// fault has a sentence that names it, and the last sentence says which message broke the promise.
+/// Empty unless the verdict is a violation that names a step. The trial must have its recording.
 std::vector<Sentence> sentences(const Trial& trial, const scenarios::PromiseVerdict& broken,
                                 const scenarios::Explanation& explanation);
 
-/// Each after its time, the texts under each other from `column` on, or further on where a time is
-/// long; the label stands before the first.
+/// Formats each sentence after its time, with `label` before the first. The texts are aligned at
+/// `column`, or further right if a time needs more room.
 std::string sentence_lines(const std::vector<Sentence>& sentences, std::string_view label,
                            std::size_t column, const Look& look);
 

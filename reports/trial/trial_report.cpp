@@ -29,7 +29,7 @@ bool is_inert(const Trial& trial, std::size_t fault) {
     return std::ranges::find(trial.result.inert_faults, fault) != trial.result.inert_faults.end();
 }
 
-/// `; there is no pruner`
+/// A suffix such as `; there is no pruner`, if the fault names a node under `faults.absent`.
 std::string absence(const Trial& trial, std::size_t fault) {
     for (const std::string& node : trial.scenario.faults.absent)
         if (names_node(trial.plan.faults[fault], node)) return "; there is no " + node;
@@ -40,7 +40,7 @@ std::string joined(const std::vector<std::string>& texts) {
     return fmt::format("{}", fmt::join(texts, ", "));
 }
 
-/// `run-6 has 2 replies`.
+/// The subject and the evidence of a violation: `run-6 has 2 replies`.
 std::string finding(const Trial& trial, const Verdict& verdict) {
     const scenarios::Recording* const recording = trial.result.recording.get();
     const std::string whom =
@@ -69,7 +69,7 @@ std::vector<std::string> names_with(const Trial& trial, Holds holds) {
     return names;
 }
 
-/// The verdicts word by word under one label.
+/// Wraps `text` into a paragraph after a coloured label. Returns "" if `text` is empty.
 std::string verdict_lines(std::string_view label, Tone tone, const std::string& text,
                           const Look& look) {
     constexpr std::size_t indent = 11;
@@ -84,7 +84,7 @@ std::string broken_lines(const Trial& trial, const Look& look) {
     return lines;
 }
 
-/// What at-least-once delivery takes for its promise.
+/// A `cost` line for each violation that is a normal cost of at-least-once delivery.
 std::string cost_lines(const Trial& trial, const Look& look) {
     std::string lines;
     for (const PromiseVerdict& each : trial.result.verdicts)
@@ -101,7 +101,7 @@ std::string excused_text(const Trial& trial) {
     return joined(texts);
 }
 
-/// Every total that is not nothing.
+/// Lists the totals that are not zero.
 std::string totals_text(const Trial& trial) {
     std::vector<std::string> texts;
     for (const scenarios::Total& total : trial.result.totals)
@@ -162,7 +162,8 @@ Judgement judge(const Trial& trial) {
     Judgement judgement{.outcome = Judgement::Outcome::as_expected, .complaints = {}};
     for (const scenarios::Objection& each : objections(trial.scenario, trial.result)) {
         const bool is_cut_short = each.what == scenarios::Objection::What::cut_short;
-        if (is_cut_short && !judgement.complaints.empty()) continue;  // What it shows, it shows.
+        // A definite failure outranks being cut short.
+        if (is_cut_short && !judgement.complaints.empty()) continue;
         judgement.outcome =
             is_cut_short ? Judgement::Outcome::inconclusive : Judgement::Outcome::wrong;
         judgement.complaints.push_back(complaint(each));
@@ -191,7 +192,7 @@ std::string expected_verdict(const Trial& trial) {
         if (expected == Expected::breaks && verdict.holds == Holds::violated)
             on_purpose.emplace_back(name);
     }
-    // A story about a mistake, a loss or a repetition is there to show that harm.
+    // If the story exists to demonstrate a mistake, a loss or a duplicate, name that harm.
     const std::string harm = harm_shown(trial);
     if (!harm.empty() && (harm != unnamed_harm || trial.scenario.repaired_by || held == 0))
         return harm + ", as this story shows";

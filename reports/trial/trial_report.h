@@ -19,40 +19,40 @@ namespace redeliver::reports {
 /// Whether `--verbose` was given.
 enum class Verbosity : std::uint8_t { normal, verbose };
 
-/// One trial and all that determined it. Refers to what it is about.
+/// A trial's inputs and its result. Holds references, which must outlive it.
 struct Trial {
     const scenarios::Scenario& scenario;
     const scenarios::Plan& plan;
     std::uint64_t seed;
-    /// With its recording.
+    /// Must include the recording.
     const scenarios::TrialResult& result;
 };
 
-/// How one trial did against its scenario's expectations. A `breaks` has to break in each single
-/// trial only when all faults are pinned; a `reaches` or a vacuous `holds` never counts here, since
-/// they are for all seeds together.
+/// How one trial compares with its story's expectations. A promise under `breaks` must break in
+/// every trial only if all faults are pinned. An unreached `reaches` path or an untested `holds`
+/// promise is no complaint here, because those are checked over all seeds together.
 struct Judgement {
     using Outcome = scenarios::Conclusion;
     Outcome outcome;
-    /// One sentence each, of what is not as expected.
+    /// One sentence for each unmet expectation.
     std::vector<std::string> complaints;
 };
 Judgement judge(const Trial& trial);
 
-/// What came of a story that is there to show harm: `LOST`, `ANSWERED TWICE`, `WORKED TWICE` or
-/// `BROKEN`; empty where nothing broke that was to break.
+/// The harm that a trial demonstrates: `LOST`, `ANSWERED TWICE`, `WORKED TWICE` or `BROKEN`. Empty
+/// if no promise under `breaks` broke.
 std::string harm_shown(const Trial& trial);
-/// The same of the promises that broke and were to.
+/// Like harm_shown, given the names of the promises that broke as expected.
 std::string harm_of(const std::vector<std::string_view>& broken, bool is_lost, bool is_twice);
 
-/// The name, the story's sentence, and the faults of the plan, each marked fired or inert.
+/// The story's name, seed and description, and the plan's faults, each marked `fired` or `inert`.
 std::string trial_heading(const Trial& trial, const Look& look);
 
 /// What became of every promise, the rare paths that were reached, and the fingerprint. If verbose,
 /// also the totals.
 std::string trial_verdicts(const Trial& trial, Verbosity verbosity, const Look& look);
 
-/// The last words on a trial that is as expected: the harm that it shows, or that its promises
+/// The closing line for a trial that went as expected: the harm that it shows, or that its promises
 /// held.
 std::string expected_verdict(const Trial& trial);
 
