@@ -97,11 +97,10 @@ sim::Fault fault_at(const Site& site, Point point, FaultVariant variant, const S
     const std::string_view performer = texts.text(site.performer);
     const std::string_view server =
         site.server == sim::NodeId::none ? std::string_view{} : texts.text(site.server);
+    // NodeId::none is the largest id, so `min` picks a node that exists.
     const sim::NodeId worker = model::is_worker(site.role)
                                    ? site.performer
-                                   : std::min(texts.first(Role::worker),
-                                              // NodeId::none is the largest id.
-                                              texts.first(Role::actor));
+                                   : std::min(texts.first(Role::worker), texts.first(Role::actor));
 
     model::Measures measures{.lasts = outlasts_timer(variant) ? past_timer(scenario)
                                                               : scenario.faults.longest};

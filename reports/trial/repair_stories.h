@@ -8,8 +8,8 @@
 
 namespace redeliver::reports {
 
-/// A built-in story that shows how to keep a promise which one of the introductory stories breaks.
-/// The search for fixes cannot offer these: they use another design, or survive only some faults.
+/// A built-in story that shows how to keep a promise which another built-in story breaks. The
+/// search for fixes cannot offer these: they use another design, or survive only some faults.
 struct RepairStory {
     std::string_view broken_story;
     std::string_view broken_promise;
