@@ -6,7 +6,8 @@ namespace redeliver::cli {
 
 std::vector<std::string> usages_of(const ProgramInfo& program, const CommandInfo& command) {
     std::string text = program.name + " " + command.name;
-    // The parser takes a worker's command off the line before the option definitions apply.
+    // The usage of `test` and `init` is written by hand. The parser removes the worker's command
+    // before it reads the options, so no option definition describes that command.
     const std::string worker = " [OPTION]... [FILE] [-- COMMAND...]";
     if (command.name == "test") return {text + worker};
     if (command.name == "init") {

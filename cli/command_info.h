@@ -10,7 +10,7 @@ struct OptionInfo {
     std::string name = {};         ///< `--out`, or a name without dashes for an argument.
     std::string placeholder = {};  ///< `DIR`. Empty for a flag.
     std::string description = {};
-    std::string group = {};  ///< Its heading in the help.
+    std::string group = {};  ///< The heading under which the help lists this option.
     bool is_required = false;
     bool is_repeatable = false;
     char delimiter = 0;  ///< Separates several values in one word, unless it is 0.
@@ -21,14 +21,14 @@ struct OptionInfo {
 struct CommandInfo {
     std::string name = {};
     std::string summary = {};
-    std::string group = {};    ///< Its heading in the program's help.
+    std::string group = {};    ///< The heading under which the program's help lists this command.
     std::string details = {};  ///< What the help prints below the options.
     std::vector<OptionInfo> arguments = {};
     std::vector<OptionInfo> options = {};
 };
 
 struct ProgramInfo {
-    std::string name = {};  ///< Without a folder.
+    std::string name = {};  ///< The executable's file name, without its folder.
     std::string purpose = {};
     std::string details = {};
     std::vector<CommandInfo> commands = {};  ///< Without the hidden ones.

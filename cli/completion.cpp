@@ -106,7 +106,8 @@ private:
         if (&command == test) offer("--", "the command that starts your worker follows");
     }
 
-    /// The placeholder says what a value is. Only for NAME and KIND does that depend on the option.
+    /// Offers the values that `option` takes. Its placeholder (DIR, FILE, ...) selects them. For
+    /// NAME and KIND, the command or the option's name matters too.
     void offer_values(std::string_view command, const OptionInfo& option) {
         const std::string_view value = option.placeholder;
         const auto has = [value](std::string_view part) {
@@ -150,7 +151,8 @@ private:
             for (const auto* const system : systems_in_use()) offer_names(system->promises());
     }
 
-    /// Reports write `killed before`. With a hyphen, the name needs no quotes.
+    /// Offers the fault names of `redeliver test`. Spaces become hyphens (`killed-before`), so that
+    /// the shell needs no quotes.
     void offer_worker_faults() {
         for (const std::string_view each : tester::fault_names()) {
             std::string name(each);
@@ -181,7 +183,7 @@ private:
     const ProgramInfo& program_;
     std::span<const std::string> before_;
     std::string current_;
-    /// The start of the current word that is complete already: `--format=html,`.
+    /// The part of the current word before the value being completed, such as `--format=html,`.
     std::string prefix_;
     /// How many words before the current one are neither options nor their values.
     std::size_t arguments_ = 0;

@@ -12,7 +12,7 @@ namespace redeliver::cli::shell {
 /// fits, so that all shells agree and a saved script never has old options or stories.
 inline constexpr std::string_view complete_command = "__complete";
 
-/// What can stand in place of the last of `words`, which follow the program's name.
+/// Returns the completions for the last of `words`, which are the arguments typed so far.
 ///
 /// The first line says what the shell should add: `nothing`, `files`, `folders`, or `command` for
 /// a whole command line after `--`. Each further line is a word, a tab and maybe a description.

@@ -30,9 +30,10 @@ compose::Values shell_variables() {
     return values;
 }
 
-/// The typed options as the members of a worker file.
+/// Converts the command-line options to the JSON members of a worker file.
 scenarios::json::Value typed_members(TestOptions options) {
-    // The file of a single worker would have examples as its command and message.
+    // Without services, worker_file_text() would fill in an example command and message. Add a
+    // dummy service to prevent that, and remove it afterwards.
     const bool has_services = !options.setup.services.empty();
     if (!has_services) options.setup.services = {"app: true"};
     scenarios::json::Value file = scenarios::json::parse(worker_file_text(options), "the options");
@@ -63,7 +64,8 @@ void add_compose_draft(const std::vector<std::string>& files, InitWorkerOptions&
         options.notes.push_back(fmt::format("lacking     {}", fmt::join(draft.lacking, ", ")));
 }
 
-/// A Procfile has no line without a command. A pipe must not be read twice.
+/// Whether the file has a bare `services:` line, which no Procfile has. Pipes are skipped, because
+/// they can be read only once.
 bool is_compose_file(const std::string& file) {
     if (!compose::is_file(file)) return false;
     const std::vector<std::string> lines = compose::fields_of(read_file(file), "\r\n");

@@ -7,15 +7,17 @@
 
 namespace redeliver::cli {
 
-/// Drafts the worker file from the compose files of --compose, or else from the current folder's if
-/// the options name nothing to run. Returns whether it did.
+/// Drafts the worker file from the compose files in `named` (--compose). If there are none and the
+/// options name no program to run, uses the compose file of the current folder. Returns whether it
+/// made a draft.
 ///
-/// For files of --compose, it throws scenarios::BadInput and std::invalid_argument. The user has
-/// not asked for the folder's file, so an error in that one only becomes a note.
+/// Throws scenarios::BadInput or std::invalid_argument for an error in a --compose file. An error
+/// in the current folder's file only becomes a note, because the user did not ask for that file.
 bool draft_from_compose(const std::vector<std::string>& named, InitWorkerOptions& options);
 
-/// Throws UsageError with the next step, if `redeliver test` was given a compose file, or has
-/// nothing to run in a folder with a file that would help.
+/// Throws a UsageError that tells the user what to do next, in two cases: `redeliver test` was
+/// given a compose file, or it has nothing to run and the current folder has a worker.json, a
+/// Procfile or a compose file.
 void advise_on_compose(const std::vector<std::string>& named, const TestOptions& options);
 
 }  // namespace redeliver::cli

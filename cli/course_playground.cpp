@@ -15,7 +15,7 @@
 #include "scenarios/format/codec.h"
 #include "scenarios/format/story_text.h"
 
-// Only the program of the packages defines it: see cmake/packages.cmake.
+// A weak symbol that only packaged builds define: see cmake/packages.cmake.
 extern "C" [[gnu::weak]] const char redeliver_playground_page[];
 
 namespace redeliver::cli {
@@ -29,7 +29,7 @@ Json kinds_json(const std::vector<scenarios::FaultVariant>& kinds) {
         kinds, [](scenarios::FaultVariant kind) { return Json(scenarios::info_of(kind).name); });
 }
 
-/// The story of the trial that the lesson watches.
+/// Returns the text of the story that the lesson shows in its "watch" part.
 std::string lesson_story(const explore::Lesson& lesson) {
     const std::string argument = story_argument(lesson, lesson.story);
     const scenarios::Scenario story = select_story(argument, {}).scenario;
@@ -73,7 +73,8 @@ std::optional<std::string> playground_page(const std::optional<std::string>& fil
     const char* const packaged = redeliver_playground_page;
     if (!file && packaged == nullptr) return {};
     std::string page = file ? read_file(*file) : packaged;
-    // The page of an earlier course has its stories there.
+    // Replace the content of this element. If an earlier `course` command wrote the page, the
+    // element still holds that course's stories.
     constexpr std::string_view opening = R"(<script type="application/json" id="course">)";
     const std::size_t start = page.find(opening);
     const std::size_t end = page.find("</script>", start);

@@ -7,9 +7,9 @@
 
 namespace redeliver::cli {
 
-/// The playground's page, with the stories of the course's lessons and of the exercises in its
-/// menu. It is made from `file`, or else from the page in a packaged program. Nothing if there is
-/// neither. Throws UsageError if the file is no playground.
+/// Returns the playground's HTML, with the stories of the lessons and exercises added to its menu.
+/// The base page is `file`, or else the page embedded in a packaged build. Returns nullopt if there
+/// is neither. Throws UsageError if `file` is not a playground page.
 std::optional<std::string> playground_page(const std::optional<std::string>& file,
                                            const reports::Course& course);
 

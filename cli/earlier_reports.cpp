@@ -12,7 +12,7 @@ namespace {
 
 using Path = std::filesystem::path;
 
-/// A link leads out of the output folder, so it is not ours.
+/// Skips symlinks: they may point outside the output folder, where we must delete nothing.
 std::vector<Path> entries_without_links(const Path& folder) {
     std::vector<Path> paths;
     std::error_code ignored;
@@ -21,7 +21,8 @@ std::vector<Path> entries_without_links(const Path& folder) {
     return paths;
 }
 
-/// Whether `STEM.json` is a case of `redeliver test`. The simulator shares the output folder.
+/// Whether `STEM.json` is a case file of `redeliver test`. The simulator's commands may write their
+/// own cases into the same output folder.
 bool has_worker_case(Path stem) {
     std::error_code ignored;
     stem += ".json";
@@ -52,7 +53,8 @@ void remove_pages_of_findings(const Path& folder) {
             remove_finding_pages(path);
 }
 
-/// All that a run or an operation has besides its index.
+/// Removes the evidence file and the pages of findings and trials from the folder of a run or an
+/// operation. The index page stays.
 void remove_details(const Path& folder) {
     std::error_code ignored;
     std::filesystem::remove(folder / tester::evidence_file_name, ignored);

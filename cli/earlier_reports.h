@@ -3,12 +3,14 @@
 #include <filesystem>
 #include <string_view>
 
-/// Nobody must take the reports of an earlier `redeliver test` for those of this one.
+/// Removes the output of an earlier `redeliver test`, so that it is not mistaken for the result of
+/// the current run.
 namespace redeliver::cli {
 
-/// In the output folder: the findings of a run that has not ended.
+/// The subfolder of the output folder that holds the findings of an unfinished run.
 inline constexpr std::string_view checkpoint_folder = "incomplete";
-/// In the output folder: a case and a page for each cell of the tables of faults.
+/// The subfolder of the output folder that holds an example trial (a case file and a page) for each
+/// cell of the fault tables.
 inline constexpr std::string_view examples_folder = "trials";
 
 /// Removes the evidence, the pages of findings and trials, and the reports of operations. Cases

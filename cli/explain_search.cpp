@@ -20,7 +20,8 @@ using scenarios::Exploration;
 using scenarios::ExploredPromise;
 using scenarios::Scenario;
 
-/// The one that was asked for, or else the first of the story's.
+/// Returns the violated promise that the user asked for. If the user named none, returns the first
+/// violated promise that the story expects to hold or to break. Null if there is no such promise.
 const ExploredPromise* promise_to_explain(const Scenario& story, const Exploration& result,
                                           const std::optional<std::string>& asked_for) {
     for (const ExploredPromise* const promise : broken_promises(story, result))
@@ -50,12 +51,14 @@ std::vector<std::string> what_was_tried(const Scenario& story, const Exploration
 
 FailureSearch search_single_faults(const Scenario& story, const ExplainOptions& options,
                                    Streams& streams) {
-    // The enumeration records a whole trial and lists its faults before any budget applies.
+    // Skip large stories: the enumeration records a whole trial and lists all of its faults before
+    // the budget can stop it.
     constexpr std::uint64_t most_messages = 1000;
     if (system_of(story).message_count(story) > most_messages)
         return {.notes = {"the story has no faults, and too many messages to try single faults"}};
 
-    // Another promise that breaks without a fault must not end the search for the one asked for.
+    // With --promise, keep searching even if the baseline trial violates a promise, which may be a
+    // different one.
     const auto strategy =
         enumerate(story, {.variants = {}, .stops_at_broken_baseline = !options.promise});
     Progress progress(streams.err_is_terminal ? Progress::Watched::yes : Progress::Watched::no, 0,

@@ -12,7 +12,7 @@ namespace redeliver::cli {
 /// The result of trying single faults in a story, to give `explain` a failure to work on.
 struct FailureSearch {
     std::optional<scenarios::Case> broken = {};
-    std::string promise = {};  ///< The one to explain in `broken`.
+    std::string promise = {};  ///< The promise to explain in the case `broken`.
     /// If nothing broke: what was tried, and what never ran.
     std::vector<std::string> notes = {};
 };

@@ -18,12 +18,15 @@ namespace {
 using scenarios::FaultVariant;
 using Way = ExploreOptions::Strategy;
 
-/// Without a budget, a strategy that has no end stops here.
+/// The trial limit for an open-ended strategy if neither --trials nor --seconds is given.
 constexpr std::uint64_t default_trials = 10'000;
 
-/// A pause past a timer that does not exist would last for no time, and pass.
+/// Throws UsageError if a fault of `--only` does not apply to the story. For example, a pause that
+/// should outlast a timer would take no time in a story without that timer, and the story would
+/// pass.
 void refuse_if_unsuitable(FaultVariant kind, const Selected& story) {
-    // The other kinds are released, and `--only` has always taken them for any story.
+    // Check only the kinds that random plans never inject. For backward compatibility, `--only`
+    // accepts the other kinds for any story.
     if (scenarios::info_of(scenarios::kind_of(kind)).placement != model::Placement::never) return;
     if (std::ranges::count(variants_of(story.scenario), kind) == 0)
         throw UsageError(fmt::format(
@@ -32,14 +35,15 @@ void refuse_if_unsuitable(FaultVariant kind, const Selected& story) {
             scenarios::info_of(kind).name, story.argument));
 }
 
-/// The kinds of fault to try. None leaves the choice to the strategy.
+/// Returns the kinds of fault to try. An empty list leaves the choice to the strategy.
 std::vector<FaultVariant> chosen_kinds(const ExploreOptions& options, const Selected& story) {
     std::vector<FaultVariant> kinds = options.variants;
     for (const FaultVariant kind : kinds) refuse_if_unsuitable(kind, story);
     const bool tries_few = options.faults == 2U || options.strategy == Way::exhaustive;
     if (kinds.empty() && tries_few) {
         kinds = scenarios::cutting_variants();
-        // Only a second failed step reaches the error branch of an error branch.
+        // Add the faults that fail a handler step. An error branch inside another error branch runs
+        // only if two steps fail.
         for (const FaultVariant kind : variants_of(story.scenario))
             if (scenarios::info_of(kind).victim == scenarios::Victim::handler_step)
                 kinds.push_back(kind);

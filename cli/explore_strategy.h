@@ -10,7 +10,7 @@
 #include "explore/search/exploration_judgement.h"
 #include "explore/search/strategy.h"
 
-/// The search that the options of `explore` ask for.
+/// Builds the search strategy that the options of `explore` select.
 namespace redeliver::cli {
 
 /// Throws UsageError if the search does not apply to this story. It runs no trial.
@@ -24,7 +24,8 @@ scenarios::FaultChoice fault_choice(const ExploreOptions& options);
 bool has_end(ExploreOptions::Strategy strategy);
 std::optional<std::uint64_t> trial_limit(const ExploreOptions& options);
 
-/// The options that repeat the search, each after a space. A search with an end gets no budget.
+/// Returns the command-line options that repeat this search, each preceded by a space. --trials and
+/// --seconds are left out for a strategy that ends by itself.
 std::string search_options(const ExploreOptions& options);
 
 }  // namespace redeliver::cli

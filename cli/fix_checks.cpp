@@ -28,7 +28,7 @@ using scenarios::FixCheck;
 using scenarios::Scenario;
 using scenarios::Variation;
 
-/// A limit in trials gives the same output on every machine.
+/// Checks are limited by trials rather than time, so that every machine prints the same output.
 constexpr std::uint64_t most_check_trials = 10'000;
 
 void stop_at_signal(const scenarios::Whereabouts& /*trial*/) { Interruption::check(); }
@@ -40,8 +40,8 @@ std::string names_text(const std::vector<std::string>& names) {
     return setting_text(list);
 }
 
-/// The settings with which a story that did not require the promise does so from now on. Its rare
-/// paths and totals describe the mistake, so they go.
+/// Returns the settings that make the story require `promise`, or none if it already does. They
+/// also clear the expected rare paths and totals, which describe the behaviour before the fix.
 std::vector<std::string> settings_to_require(const Scenario& story, const std::string& promise) {
     if (expected_of(story, promise) == scenarios::Expected::holds) return {};
     std::vector<std::string> holds = to_hold(story);
@@ -55,7 +55,8 @@ std::vector<std::string> settings_to_require(const Scenario& story, const std::s
     return settings;
 }
 
-/// As short as the user's own file, if that can be read again.
+/// Returns the text of the repaired story. If the original text can be read again, it is edited, so
+/// that the result stays as short as the user's file. Otherwise the story is written out in full.
 std::string repaired_text(const Selected& original, const Scenario& repaired) try {
     std::optional<std::string> text;
     if (!is_file(original.argument))
@@ -63,7 +64,7 @@ std::string repaired_text(const Selected& original, const Scenario& repaired) tr
     else if (std::filesystem::is_regular_file(original.argument))
         text = read_file(original.argument);
     return text ? scenarios::text_changed_to(*text, repaired) : write_scenario(repaired);
-} catch (const scenarios::BadInput&) {  // It refers to a table in another file.
+} catch (const scenarios::BadInput&) {  // The text refers to a table in another file.
     return write_scenario(repaired);
 }
 
@@ -75,7 +76,8 @@ FixCheck check_of(const Variation& fix, const std::string& promise, const Select
     scenarios::apply_settings(repaired.scenario, settings);
 
     FixCheck check;
-    // One value makes a short command as it is, and a case must keep its plan.
+    // Save a file only for a proven fix that is a redesign. A single changed value fits into a
+    // short `--set` option. A saved case needs its fault plan, which a story file would lose.
     if (options.file && fix.is_fix() && !fix.edits.empty() && !story.seed) {
         Scenario alone = repaired.scenario;
         alone.repaired_by.reset();
@@ -90,7 +92,7 @@ FixCheck check_of(const Variation& fix, const std::string& promise, const Select
         for (const std::string& setting : settings)
             check.command += " --set " + reports::shell_word(setting);
     }
-    // Any other change already says why it is no fix.
+    // Run the check only for a proven fix. Other suggestions already say why they fall short.
     if (fix.is_fix()) options.command.run(repaired, check);
     return check;
 }
@@ -110,12 +112,14 @@ void run_exploration(const ExploreOptions& options, const Selected& story, FixCh
     if (is_stopped) check.stopped_after = result.tried;
     for (const auto& problem :
          judge(story.scenario, result, options.minimum_hits, fault_choice(options)).problems)
-        // Further trials may still reach what these have not.
+        // If the check stopped early, report only violations of required promises. Other problems,
+        // such as an unreached path, might go away with more trials.
         if (!is_stopped ||
             (problem.outcome == scenarios::Conclusion::wrong &&
              expected_of(story.scenario, problem.promise) == scenarios::Expected::holds))
             check.remains.push_back(problem.sentence);
-    // Without its faults, a remaining violation would read as if the fix had failed.
+    // Name the faults that still cause a violation. Otherwise the user would think that the fix had
+    // failed.
     if (const std::string kinds = reports::breaking_kinds(result);
         !kinds.empty() && !check.remains.empty())
         check.remains.push_back("the faults that still break a promise are " + kinds);
@@ -171,7 +175,8 @@ void add_fix_checks(explore::ExplainedCase& explained, const Selected& story,
             if (Interruption::has_come()) return;
             if (!fix.harm.empty()) continue;
             try {
-                // A value for a promise that the story does not require leaves nothing to confirm.
+                // Skip the check if the fix only changes a value for a promise that the story does
+                // not require: there is nothing to confirm.
                 if (!fix.edits.empty() || (is_required && fix.is_fix()))
                     fix.check = check_of(fix, promise, story, options);
             } catch (const UsageError&) {  // The command would refuse the changed story.

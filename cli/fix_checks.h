@@ -16,40 +16,42 @@
 /// save the repaired story, run that command ourselves, and say what it will still find.
 namespace redeliver::cli {
 
-/// A command of ours, for any story.
+/// A redeliver command, such as `explore`, that can be run on any repaired story.
 struct CheckCommand {
-    std::string name;          ///< `explore`
-    std::string options = {};  ///< ` --only crash`
-    /// Runs it with a limit on trials, and fills in `remains` and `stopped_after`.
+    std::string name;          ///< Such as `explore`.
+    std::string options = {};  ///< Such as ` --only crash`, with the leading space.
+    /// Runs the command with a trial limit, and sets `check.remains` and `check.stopped_after`.
     std::function<void(const Selected& story, scenarios::FixCheck& check)> run;
 };
 
-/// `explore` with the search of these options.
+/// Checks a fix by running `explore` with these options.
 CheckCommand explore_check(ExploreOptions options);
-/// `run` with these seeds, or else with the story's own number.
+/// Checks a fix by running `run`. Without `seeds`, the story's own seed count is used.
 CheckCommand run_check(std::optional<std::uint64_t> seeds, std::uint64_t first_seed,
                        std::uint32_t jobs);
 
-/// The suggestions that will be printed.
+/// Which suggested fixes will be printed, and therefore need a check.
 enum class Fixes : std::uint8_t { first, all };
 
 struct FixCheckOptions {
     CheckCommand command;
-    std::vector<std::string> settings;  ///< Those that the user has passed with `--set`.
-    /// Where to save a repaired story. Without it, the check has the repair as `--set` options.
+    std::vector<std::string> settings;  ///< The settings that the user passed with `--set`.
+    /// Where to save a repaired story. If unset, the check command passes the fix as `--set`
+    /// options.
     std::optional<std::filesystem::path> file;
     Fixes fixes = Fixes::all;
-    /// A later explanation of the story in the same command must keep the files of the first.
+    /// False for a story's further explanations in one command, which must not delete the repaired
+    /// stories that the first explanation saved.
     bool is_first_explanation = true;
 };
 
-/// `FOLDER/<story>/repaired.json`. Without `--out`, the folder is `out`, as for `redeliver test`,
-/// but a script that asks for JSON gets no file.
+/// Returns `FOLDER/<story>/repaired.json`. Without `--out`, FOLDER is `out`, as for `redeliver
+/// test`. Returns nullopt for JSON output without `--out`, so that scripts get no stray file.
 std::optional<std::filesystem::path> repaired_story_path(
     const std::optional<std::filesystem::path>& folder, Format format, const Selected& story);
 
-/// Gives each suggestion that does no harm its check, and saves the stories of the proven fixes in
-/// place of those of an earlier command.
+/// Sets `check` on each suggested fix that does no harm. Saves the repaired story of each proven
+/// fix, and removes those that an earlier command saved.
 void add_fix_checks(explore::ExplainedCase& explained, const Selected& story,
                     const FixCheckOptions& options);
 

@@ -21,7 +21,8 @@ struct FlowShard : tester::StoredSurvey {
     std::filesystem::path path;
 };
 
-/// The shards split the operations by their positions, so all must have found the same.
+/// Throws UsageError unless both shards have the same options and operations. Operations are
+/// assigned to shards by their position, so every shard must have found the same list.
 void check_same_flows(const FlowShard& shard, const FlowShard& first) {
     std::set<std::string> differing;
     for (const auto& [one, other] : {std::pair(&shard, &first), std::pair(&first, &shard)})
@@ -77,7 +78,7 @@ ExitCode merge_flows(const std::vector<std::filesystem::path>& files, const Merg
     const tester::KnownBreaches known(first.accepted, first.path);
     tester::Result whole;
     tester::FlowSurvey& survey = whole.survey.emplace(first.survey);
-    // The results point into them.
+    // The results point into these runs, so keep them until the report is written.
     std::vector<tester::StoredRun> runs;
     for (std::size_t i = 0; i < survey.operations.size(); ++i) {
         const FlowShard& shard = shards.at(i % shards.size() + 1);

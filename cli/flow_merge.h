@@ -9,7 +9,8 @@
 
 namespace redeliver::cli {
 
-/// A run without --shard writes a file of the same name.
+/// Whether `file` is the survey (the list of operations) of a shard. The name does not tell,
+/// because a run without --shard writes a file of the same name.
 bool is_survey_of_shard(const std::filesystem::path& file);
 
 /// `redeliver merge` for a test with flows. It checks the evidence of each operation again.

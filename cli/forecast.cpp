@@ -22,11 +22,12 @@ namespace redeliver::cli {
 
 namespace {
 
-/// Messages of all trials together.
+/// Up to this many messages, summed over all trials, a run counts as quick.
 constexpr std::uint64_t soon_done = 2'000'000;
 constexpr std::uint32_t sampled_messages = 200;
 
-/// Of the search for what a story lives on, which takes hundreds of trials.
+/// The number of messages kept for the search for guards (defaults that a story relies on). It is
+/// small because that search takes hundreds of trials.
 constexpr std::uint32_t guarded_messages = 40;
 constexpr std::uint64_t sampled_events = 200'000;
 constexpr std::chrono::milliseconds sampling{20};
@@ -35,11 +36,11 @@ std::uint64_t messages_of(const scenarios::Scenario& story) {
     return std::max<std::uint64_t>(message_count(story.workload), 1);
 }
 
-/// The same traffic for a shorter time.
+/// Returns the story shortened to about `messages` messages, which arrive at the same rate.
 scenarios::Scenario beginning_of(scenarios::Scenario story, std::uint32_t messages) {
     scenarios::Workload& workload = story.workload;
     if (workload.arrivals.are_given()) {
-        workload.messages = draw_messages(story, 1);  // With the contents that they were given.
+        workload.messages = draw_messages(story, 1);  // Keeps their given contents.
         workload.arrivals = {};
         workload.poison = workload.killers = workload.flaky = workload.duplicates = 0;
     }
@@ -53,8 +54,8 @@ scenarios::Scenario beginning_of(scenarios::Scenario story, std::uint32_t messag
     return story;
 }
 
-/// So little of it that hundreds of trials take a second or two. Workers that so few messages leave
-/// idle would only poll.
+/// Returns a copy of the story so small that hundreds of trials take a second or two. The workers
+/// are capped too, because with so few messages the extra ones would only poll.
 scenarios::Scenario smallest_part_of(const scenarios::Scenario& story) {
     scenarios::Scenario part = beginning_of(story, guarded_messages);
     scenarios::Worker& worker = part.system.worker;
@@ -63,7 +64,7 @@ scenarios::Scenario smallest_part_of(const scenarios::Scenario& story) {
     return part;
 }
 
-/// Whether the whole story breaks the promise too without these values, in one of a few seeds.
+/// Whether the full story also violates the promise without the guards. Tries only a few seeds.
 bool breaks_without(const scenarios::Guards& guards, scenarios::Scenario story,
                     std::uint64_t first_seed, std::uint64_t seeds) {
     constexpr std::uint64_t messages_tried = 4'000;
@@ -97,12 +98,13 @@ double seconds_of_trial(const scenarios::Scenario& sample) {
             runner.run(sample, expand(sample, book, trials), trials, scenarios::Level::ledger);
         }
     } catch (const sim::PlanError&) {
-        return 0;  // Whoever runs all of it is told what is wrong with the faults.
+        return 0;  // The real run reports the invalid fault plan.
     }
     return taken.count() / static_cast<double>(trials);
 }
 
-/// A measured distribution has thousands of numbers; its name will do.
+/// Drops the value of a long `name=value` setting, such as a measured distribution with thousands
+/// of numbers.
 std::string without_long_value(std::string setting) {
     constexpr std::size_t longest = 80;
     if (setting.size() > longest) setting.erase(setting.find('='));
@@ -115,7 +117,8 @@ double seconds_for(const scenarios::Scenario& story, std::uint64_t seeds) {
     if (messages_of(story) <= soon_done / seeds) return 0;
     const scenarios::Scenario sample = beginning_of(story, sampled_messages);
     double seconds = seconds_of_trial(sample);
-    // A cluster's idle polls cost the same in a trial of any size, so only the growth is scaled.
+    // Extrapolate from two sample sizes. A trial has a fixed cost, such as a cluster's idle polls,
+    // so only the difference between the samples is scaled up.
     if (messages_of(story) > messages_of(sample)) {
         const scenarios::Scenario larger = beginning_of(story, 10 * sampled_messages);
         const auto more_messages = [&](const scenarios::Scenario& of) {
@@ -159,7 +162,8 @@ std::vector<std::string> without_effect(const scenarios::Scenario& story, std::u
 std::optional<scenarios::Guards> guards_of(
     const scenarios::Scenario& story, std::uint64_t first_seed, std::uint64_t seeds,
     const std::function<bool(std::string_view path)>& is_written) {
-    // Confirming the note takes two more trials of the whole story.
+    // Skip very large stories, because confirming the guards takes two more trials of the whole
+    // story.
     if (messages_of(story) > soon_done / 10) return {};
     if (messages_of(story) <= guarded_messages)
         return find_guards(story, first_seed, seeds, is_written);

@@ -13,27 +13,31 @@
 
 namespace redeliver::cli {
 
-/// About how many seconds so many seeds of a story take on one thread, judged by a few hundred
-/// messages of it. 0, at once, where that is a minute or two at most.
+/// Estimates the seconds that `seeds` trials of the story take on one thread, by timing shortened
+/// copies of it. Returns 0 without measuring if the trials take a minute or two at most.
 double seconds_for(const scenarios::Scenario& story, std::uint64_t seeds);
 
-/// `your workers manage 0.29 a second, 40 arrive: …` of a story whose messages come faster than its
-/// workers can ever work; nothing of a few messages, and of a backlog that is soon gone.
+/// Returns a warning if messages arrive faster than the workers can process them, such as `your
+/// workers manage 0.29 a second, 40 arrive: …`. Returns nullopt if there are only a few messages,
+/// or if the backlog clears soon.
 std::optional<std::string> overload_of(const scenarios::Scenario& story);
 
-/// Whether so many trials of such a story would take long to show no more than that.
+/// Whether to skip the trials of an overloaded story, because they would take long and only confirm
+/// the overload.
 bool spares_trials(const scenarios::Scenario& story, std::uint64_t trials);
 
-/// Says so before it takes its time, and what else would surprise whoever waits for the numbers: a
-/// republisher that has long work done twice.
+/// Warns on stderr if the story is overloaded, so that the user knows before the trials run.
+/// Otherwise warns if the republisher will republish slow messages that are still being processed.
 void warn_of_overload(const scenarios::Scenario& story, Streams& streams);
 
-/// What is set in a story and makes no difference to it: `worker.lease_time=40s`.
+/// Returns the story's settings that make no difference to its trials, such as
+/// `worker.lease_time=40s`.
 std::vector<std::string> without_effect(const scenarios::Scenario& story, std::uint64_t first_seed,
                                         std::uint64_t seeds);
 
-/// The values that a story lives on and does not write, looked for in the beginning of a long one
-/// and then tried in all of it.
+/// Finds the default settings that the story relies on: it does not set them, but a promise breaks
+/// without them. For a long story, searches its first messages and then confirms the result on the
+/// whole story.
 std::optional<scenarios::Guards> guards_of(
     const scenarios::Scenario& story, std::uint64_t first_seed, std::uint64_t seeds,
     const std::function<bool(std::string_view path)>& is_written);

@@ -32,7 +32,7 @@ const Exercise& exercise_named(const std::string& name) {
                                  scenarios::json::joined(names, ", ")));
 }
 
-/// Also true for a link that leads nowhere.
+/// Whether anything exists at `path`, including a dangling symlink.
 bool is_taken(const std::filesystem::path& path) {
     std::error_code ignored;
     return std::filesystem::exists(std::filesystem::symlink_status(path, ignored));
@@ -95,7 +95,7 @@ exercises::Marks grade_folder(const std::filesystem::path& folder, const Exercis
         return !std::filesystem::is_regular_file(folder / each.file, ignored);
     });
     if (answers.empty()) return no_points(exercise, wanted + " is missing");
-    // Of answers in two languages, the first that differs from its starter counts.
+    // If the folder has answers in two languages, grade the first that differs from its starter.
     for (Answer& answer : answers) {
         const std::string starter = answer.text;
         try {

@@ -12,7 +12,7 @@ namespace redeliver::cli {
 
 struct GradeOptions {
     std::vector<std::string> folders = {};
-    /// If it is empty, every exercise that one of the folders has is graded.
+    /// The exercises to grade. If empty, every exercise found in any of the folders is graded.
     std::vector<std::string> exercises = {};
     std::optional<std::string> csv = {};
     std::uint64_t seed = 1;

@@ -5,7 +5,7 @@
 
 namespace redeliver::cli {
 
-/// The options of `redeliver grade`, as they are typed.
+/// Declares and validates the command-line options of `redeliver grade`.
 class GradeArguments {
 public:
     explicit GradeArguments(Syntax grade);

@@ -33,7 +33,7 @@ std::string described(const std::string& term, std::string_view description, std
     return reports::paragraph(term, term, column, description, look);
 }
 
-/// The groups come in the order of their first entries.
+/// Lists the entries under their group headings. Groups appear in the order of their first entry.
 std::string grouped_entries(const std::vector<HelpEntry>& entries, std::size_t column,
                             const reports::Look& look) {
     std::vector<std::string> groups;
@@ -50,9 +50,9 @@ std::string grouped_entries(const std::vector<HelpEntry>& entries, std::size_t c
     return text;
 }
 
-/// Wraps the texts of help.cpp again where they are too wide. A paragraph starts at the margin. An
-/// indented line is a command, which stays whole so that it can be copied, or a term and its
-/// description with two blanks between them, or a description alone.
+/// Rewraps a text of help.cpp where it is too wide for the terminal. An unindented line belongs to
+/// a paragraph. An indented line is one of three things: a command, which is never wrapped so that
+/// it can be copied; a term and its description, separated by two spaces; or a description alone.
 std::string rewrapped(const std::string& details, const reports::Look& look) {
     std::vector<std::string> lines;
     std::istringstream in(details);

@@ -12,7 +12,8 @@ namespace redeliver::cli {
 std::string help_page(const ProgramInfo& program, const reports::Look& look);
 std::string help_page(const ProgramInfo& program, const CommandInfo& command,
                       const reports::Look& look);
-/// For a command with too many options: `text` takes the place of them and of its details.
+/// The help for a command with too many options to list. `text` replaces the options and the
+/// details.
 std::string short_help_page(const ProgramInfo& program, const CommandInfo& command,
                             std::string_view text, const reports::Look& look);
 

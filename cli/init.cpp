@@ -16,7 +16,7 @@ namespace redeliver::cli {
 
 namespace {
 
-/// `our-system` of `stories/Our System.json`.
+/// Derives a story name from a file name: `stories/Our System.json` gives `our-system`.
 std::string story_name_of(const std::filesystem::path& file) {
     std::string name;
     for (const char each : file.stem().string()) {
@@ -36,7 +36,7 @@ void refuse_file(const std::string& file) {
         throw UsageError(fmt::format("{} is there already; name another file", file));
 }
 
-/// And how to use it.
+/// Prints the name of the written file, and the command that runs it.
 void tell_written(const std::string& file, const std::string& command, Streams& streams) {
     const std::string name = reports::shell_word(file);
     streams.out.print(fmt::format("written     {0}\n            {1} {0}\n", name, command));

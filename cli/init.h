@@ -11,28 +11,29 @@
 namespace redeliver::cli {
 
 struct InitOptions {
-    /// Where the story goes; its name becomes that of the story.
+    /// The file to write. The story is named after it.
     std::string file = "mine.json";
-    std::string system = {};  ///< Empty for the first of the program.
+    std::string system = {};  ///< If empty, the program's first system is used.
 };
 
-/// `redeliver init`: a story to begin with, in a file that was not there before.
+/// `redeliver init`: writes a starter story. Refuses to overwrite an existing file.
 ExitCode init(const InitOptions& options, Streams& streams);
 
 struct InitWorkerOptions {
     std::string file = "worker.json";
-    /// What is to stand in it.
+    /// The options to save in the file.
     TestOptions test;
     /// The text of the file, if it was drafted from a compose file.
     std::optional<std::string> draft = {};
-    /// The values of its env files, and the file for them. Empty if it needs none.
+    /// The values copied from the compose project's env files, and the file to write them to.
+    /// `variables` is empty if no such file is needed.
     std::string variables = {};
     std::string variables_file = {};
     /// Lines to print about the draft.
     std::vector<std::string> notes = {};
 };
 
-/// `redeliver init worker`: the command line of `redeliver test` as a file, for CI.
+/// `redeliver init worker`: saves the options of `redeliver test` in a worker file, for use in CI.
 ExitCode init_worker(const InitWorkerOptions& options, Streams& streams);
 
 }  // namespace redeliver::cli

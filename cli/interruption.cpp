@@ -13,7 +13,8 @@ namespace {
 
 constexpr std::array ending_signals = {SIGINT, SIGTERM, SIGHUP};
 
-/// What a handler may touch, and threads that run trials may read.
+/// The first signal received, or 0. A lock-free atomic, so that the signal handler can write it
+/// while trial threads read it.
 std::atomic<int> signal_come = 0;
 static_assert(std::atomic<int>::is_always_lock_free);
 

@@ -4,9 +4,9 @@
 
 namespace redeliver::cli {
 
-/// While one lives, Ctrl-C and SIGTERM ask for an end with the results so far. A second signal ends
-/// the process at once, unless it comes within a second: `timeout` sends every signal twice.
-/// Signals that the caller ignores stay ignored.
+/// While an instance exists, Ctrl-C and SIGTERM ask the command to stop and report its results so
+/// far. A second signal kills the process at once, unless it arrives within a second of the first,
+/// because `timeout` sends every signal twice. Signals that were ignored at startup stay ignored.
 class Interruption {
 public:
     enum class Hangup : bool { fatal, handled };
@@ -18,9 +18,9 @@ public:
 
     /// Whether a signal has come since the process began.
     static bool has_come();
-    /// For whoever attends trials: throws scenarios::Interrupted if one has.
+    /// Throws scenarios::Interrupted if a signal has arrived. Call it regularly while trials run.
     static void check();
-    /// 128 and the number of that signal.
+    /// Returns 128 plus the number of the signal that arrived.
     static ExitCode exit_code();
 };
 

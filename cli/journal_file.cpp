@@ -28,7 +28,8 @@ namespace {
 
 constexpr std::uint64_t journal_version = 3;
 constexpr std::string_view journal_end = "end";
-/// Each entry begins with its story, its next block and its milliseconds.
+/// Each entry starts with three numbers: the story's index, the next block of trials to run, and
+/// the milliseconds spent on the entry.
 constexpr std::ptrdiff_t entry_prefix = 3;
 
 std::string header_line(const JournalHeader& header) {
@@ -135,14 +136,15 @@ JournalFile::JournalFile(std::filesystem::path path) : path_(std::move(path)) {
 JournalFile::JournalFile(const std::filesystem::path& folder, const JournalHeader& header)
     : path_(folder / fmt::format("shard-{}-of-{}.journal", header.shard, header.shards)) {
     const std::string line = header_line(header);
-    // What cannot be read back must fail now, and not when the shards are merged.
+    // Parse the header back, so that an unreadable one fails here and not later in `merge`.
     read_header(line, "the command line");
     try_folder(folder);
     const std::string name = path_.string();
     file_ =
         tester::Descriptor(::open(name.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
     if (!file_.is_open()) throw OutputError("cannot write " + name, errno);
-    // Some network file systems have no locks. Two writers would still break the checksums.
+    // Ignore other errors, because some network file systems have no locks. The checksums would
+    // still reveal two concurrent writers.
     if (::flock(file_.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
         throw UsageError(name + ": another process is running this shard");
     const bool exists = scan();
@@ -166,7 +168,7 @@ bool JournalFile::scan() {
         throw UsageError(fmt::format("cannot read {}: {}", path_.string(),
                                      std::generic_category().message(errno)));
     std::string line;
-    // A line that ends with the file was cut off.
+    // A last line without a newline was cut off, so it is ignored.
     const auto next_line = [&] { return std::getline(file, line) && !file.eof(); };
     if (!next_line()) return false;
     header_ = read_header(line, path_.string());
@@ -223,7 +225,8 @@ void JournalFile::read(std::uint64_t story,
 
 bool JournalFile::is_due() const {
     using namespace std::chrono_literals;
-    // A kill loses about a hundredth of the work, and a long campaign writes few lines.
+    // Write an entry after 1% of the elapsed time, within 200 ms to 60 s. A kill then loses about
+    // 1% of the work, and a long campaign writes few lines.
     const Clock::time_point now = Clock::now();
     return now - written_ >= std::clamp<Clock::duration>((now - opened_) / 100, 200ms, 60s);
 }

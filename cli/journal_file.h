@@ -24,22 +24,24 @@ struct JournalHeader {
     /// A checksum of the stories with their settings.
     std::string stories = {};
 
-    /// Why this is not the same campaign as `other`, or nothing if it is.
+    /// Describes how this header's campaign differs from that of `other`. Nullopt if they are the
+    /// same.
     std::optional<std::string> difference(const JournalHeader& other,
                                           const std::string& other_name) const;
     std::string command() const;
 };
 
-/// The file of one shard: a header, then one line for each entry, then a line that ends it.
+/// The journal of one shard: a header line, one line for each entry, and a final `end` line.
 ///
-/// Each line has a checksum of itself and of all before it. Whatever follows the last good line was
-/// torn by a kill or damaged later, and counts as not done.
+/// Each line after the header starts with a running checksum of itself and all earlier lines.
+/// Anything after the last valid line was cut off by a kill or damaged later, and its trials count
+/// as not done.
 class JournalFile {
 public:
     /// Opens a journal to read it. Throws UsageError.
     explicit JournalFile(std::filesystem::path path);
-    /// Creates the journal of a shard in `folder`, or continues it. Throws UsageError if it is of
-    /// another campaign or in use, and OutputError.
+    /// Creates the shard's journal in `folder`, or resumes an existing one. Throws UsageError if
+    /// the file belongs to another campaign or is in use, and OutputError if it cannot be written.
     JournalFile(const std::filesystem::path& folder, const JournalHeader& header);
 
     static bool has_journal_name(const std::filesystem::path& path);
@@ -48,10 +50,11 @@ public:
     const JournalHeader& header() const { return header_; }
     bool is_complete() const { return is_complete_; }
     bool has_entries() const { return !stories_.empty(); }
-    /// How long the shard has run for all its entries.
+    /// The running time of the shard, summed over its entries.
     double seconds() const { return static_cast<double>(milliseconds_) / 1000; }
 
-    /// Stories are numbered from 0, in the order in which they run.
+    /// The block of trials at which `story` resumes, or nullopt if it has no entry yet. Stories are
+    /// numbered from 0, in the order in which they run.
     std::optional<std::uint64_t> next_block(std::uint64_t story) const;
     void read(std::uint64_t story, const std::function<void(scenarios::JournalEntry&)>& add) const;
 
@@ -68,7 +71,8 @@ private:
         std::uint64_t next_block = 0;
     };
 
-    /// Returns false if the file lacks a whole first line.
+    /// Reads the header and indexes the valid entries. Returns false if the header line is
+    /// incomplete.
     bool scan();
     void write(const std::string& line);
     void write_checked(const std::string& text);

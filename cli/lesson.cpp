@@ -45,7 +45,7 @@ void report_contradiction(const explore::Lesson& lesson, const std::string& what
     streams.err.flush();
 }
 
-/// Nothing if the trials contradict the lesson, which is then reported.
+/// Runs the lesson's trials. If they contradict the lesson, prints why and returns nullopt.
 std::optional<explore::LessonTrials> checked_trials(const explore::Lesson& lesson,
                                                     Streams& streams) {
     explore::LessonTrials trials =
@@ -56,8 +56,8 @@ std::optional<explore::LessonTrials> checked_trials(const explore::Lesson& lesso
     return {};
 }
 
-/// The code that each lesson watches. A lesson with a mistake has none here, because the mistake
-/// is reported when that lesson runs, and must not stop another one.
+/// Returns the code that each lesson shows in its "watch" part. An invalid lesson gets an empty
+/// entry: its error is reported when that lesson runs, and must not stop the others.
 std::vector<reports::LessonCode> code_of_lessons(const reports::Course& course) {
     std::vector<reports::LessonCode> all;
     scenarios::TrialRunner runner;
@@ -79,7 +79,8 @@ std::string command_of_proof(const explore::Lesson& lesson) {
     return reports::proof_command(lesson, story_argument(lesson, lesson.prove.story));
 }
 
-/// Nothing if the trials contradict the lesson or the challenge, which is then reported.
+/// Builds the page of a lesson or challenge. If the trials contradict it, prints why and returns
+/// nullopt.
 std::optional<reports::LessonPage> checked_page(const reports::Course& course,
                                                 const explore::Lesson& lesson,
                                                 const reports::PredictedCode& code,
@@ -132,7 +133,8 @@ const explore::Lesson& lesson_named(const reports::Course& course, const std::st
         fmt::format("there is no lesson '{}'{}", name, scenarios::json::advice(name, names)));
 }
 
-/// The next part would give the answer away, or push this one off the screen.
+/// On a terminal, waits for Enter between two parts of a lesson. Otherwise the next part would give
+/// the answer away, or scroll this one off the screen.
 void await_enter(const explore::CourseWords& words, Streams& streams) {
     if (::isatty(STDIN_FILENO) == 0 || ::isatty(STDOUT_FILENO) == 0) return streams.out.print("\n");
     streams.out.print(painted(reports::Tone::faint,

@@ -9,7 +9,7 @@
 namespace redeliver::cli {
 
 struct LessonOptions {
-    /// A lesson's name or file. Nothing lists the lessons.
+    /// The name or file of the lesson to run. If unset, the command lists the lessons.
     std::optional<std::string> lesson;
     /// A folder of lesson files, in place of the built-in ones.
     std::optional<std::string> lessons;
@@ -23,7 +23,8 @@ struct CourseOptions {
     std::optional<std::string> lessons;
     /// Where to write the built-in lesson files, in place of the site.
     std::optional<std::string> copy;
-    /// The page of `./dev playground`, in place of that in a packaged program.
+    /// The playground page that `./dev playground` built. It replaces the page embedded in a
+    /// packaged build.
     std::optional<std::string> playground;
 };
 

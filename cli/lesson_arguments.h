@@ -5,7 +5,7 @@
 
 namespace redeliver::cli {
 
-/// The options of `redeliver lesson` and `redeliver course`, as they are typed.
+/// Declares and validates the command-line options of `redeliver lesson` and `redeliver course`.
 class LessonArguments {
 public:
     LessonArguments(Syntax lesson, Syntax course);

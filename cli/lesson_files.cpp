@@ -63,7 +63,7 @@ reports::Course read_course(const std::optional<std::string>& folder) {
     }
     for (const std::string& file : lesson_files_in(*folder)) {
         const std::string text = read_file(file);
-        // The stories of a teacher's lessons lie in the same folder.
+        // Skip JSON files that are not lessons: teachers keep their story files in the same folder.
         const scenarios::json::Value document = scenarios::json::parse(text, file);
         if (document.find("lesson") == nullptr && document.find("predict") == nullptr) continue;
         add(course, explore::read_lesson(text, file));

@@ -65,7 +65,7 @@ std::string roff(std::string_view text) {
 std::string bold(std::string_view text) { return "\\fB" + roff(text) + "\\fR"; }
 std::string italic(std::string_view text) { return "\\fI" + roff(text) + "\\fR"; }
 
-/// Running text, in source lines of the length that roff's linters ask for.
+/// Formats a paragraph as roff, in source lines short enough for roff linters.
 std::string prose(std::string_view text) {
     constexpr std::size_t width = 76;
     std::string lines;
@@ -74,7 +74,8 @@ std::string prose(std::string_view text) {
         for (const std::string_view word : split(line, " ")) {
             const std::string escaped = roff(word);
             if (column > 0 && column + 1 + escaped.size() > width) {
-                // Without this, a line that happens to end a sentence gets a wider space after it.
+                // Without the `\&`, roff adds a wider space after a line that happens to end a
+                // sentence.
                 lines += "\\&\n";
                 column = 0;
             }

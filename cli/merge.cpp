@@ -18,7 +18,8 @@ namespace redeliver::cli {
 
 namespace {
 
-/// Also in subfolders, because CI systems download each job's files into a folder of their own.
+/// Finds the shard files at a path. Searches subfolders too, because CI systems download each job's
+/// files into a separate folder.
 std::vector<std::filesystem::path> shard_files_at(const std::string& place) {
     namespace fs = std::filesystem;
     std::vector<fs::path> found;
@@ -26,7 +27,8 @@ std::vector<std::filesystem::path> shard_files_at(const std::string& place) {
         if (fs::is_regular_file(place)) return {place};
         for (fs::recursive_directory_iterator entry(place), end; entry != end; ++entry) {
             const fs::path& path = entry->path();
-            // These are an application's own files, whatever their names.
+            // `changed-files` holds copies of the tested application's files, which are never shard
+            // files, whatever their names.
             if (path.filename() == "changed-files") entry.disable_recursion_pending();
             if (entry->is_regular_file() &&
                 (JournalFile::has_journal_name(path) || path.filename() == shard_file_name ||
@@ -82,7 +84,8 @@ Merge::Merge(const std::vector<std::filesystem::path>& journals, const MergeOpti
     for (const std::filesystem::path& path : journals) files_.emplace_back(path);
     check_shards();
     words_ = header().arguments;
-    // A journal is a file from elsewhere: it must not start another command, or choose a folder.
+    // A journal is untrusted input. Its arguments must not start a command other than `run` or
+    // `explore`, or choose the output folder.
     const bool is_campaign = !words_.empty() && (words_[0] == "run" || words_[0] == "explore");
     if (!is_campaign || words_ != campaign_arguments(words_))
         throw UsageError(fmt::format("{}: found the command `{}`, which no shard can have run",

@@ -21,21 +21,23 @@ struct MergeOptions {
     bool is_verbose = false;
 };
 
-/// The files of the shards at these places, each once. Only one of the lists has any.
+/// The shard files that `merge` has found, without duplicates. Only one of the lists is non-empty.
 struct ShardFiles {
     std::vector<std::filesystem::path> journals;
     std::vector<std::filesystem::path> tests;
-    /// Those of a test with flows.
+    /// The lists of operations that the shards of a test with flows write.
     std::vector<std::filesystem::path> surveys;
 };
-/// Throws UsageError.
+/// Searches the given files and folders for shard files. Throws UsageError.
 ShardFiles find_shard_files(const std::vector<std::string>& places);
 
-/// `2/8, 5/8`. A long list is cut short, so that the message stays one readable line.
+/// Formats shard numbers as `2/8, 5/8`. A long list is truncated, so that the message stays one
+/// readable line.
 std::string shard_names(const std::vector<std::uint64_t>& shards, std::uint64_t of);
 
-/// The journals of all shards of one campaign. `redeliver merge` runs that campaign's command on
-/// them: it finds every trial done, and goes on to the verdict and the explanations.
+/// The journals of all shards of one campaign. `redeliver merge` reruns the campaign's command with
+/// these journals. The command finds that every trial is already done, and goes straight to the
+/// verdict and the explanations.
 class Merge {
 public:
     /// Reads the journals. Throws UsageError, naming each shard that is missing, repeated,

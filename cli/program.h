@@ -7,22 +7,23 @@ namespace redeliver::scenarios {
 class SystemKind;
 }
 
-/// The program that somebody has called: `redeliver`, or one that was written for a system of one's
-/// own and has the same commands.
+/// The name and help texts of the running program. This is either `redeliver`, or a program that a
+/// user has built around their own system, with the same commands.
 namespace redeliver::cli {
 
-/// The system that such a program is for, where it is one alone; nullptr for `redeliver`.
+/// Returns the user's system if the program was built for exactly one. Otherwise, and in
+/// `redeliver` itself, returns nullptr.
 const scenarios::SystemKind* own_system();
 
-/// As it is typed.
+/// The program's name, as the user types it.
 std::string program_name();
 
-/// What it is for, and what to begin with.
+/// The help texts that say what the program does, and which commands to try first.
 std::string program_purpose();
 std::string program_examples();
 
-/// A text of the help, which is written for `redeliver`, as it reads here: without examples, for
-/// they are about stories that are not the reader's.
+/// Adapts a help text written for `redeliver` to this program. A user's own program gets no
+/// examples, because they use the built-in stories.
 std::string for_this_program(std::string_view help);
 
 }  // namespace redeliver::cli

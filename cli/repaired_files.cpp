@@ -14,7 +14,8 @@ namespace {
 
 using Path = std::filesystem::path;
 
-/// Far more than one command saves. The user may have deleted some, so a gap ends nothing.
+/// Cleanup tries every number up to this one, which is far more than one command saves. It does not
+/// stop at a missing number, because the user may have deleted that file.
 constexpr int highest_number_to_remove = 99;
 
 Path numbered(Path wanted, int number) {
@@ -33,7 +34,8 @@ bool has_text(const Path& path, const std::string& text) {
            read_file(path.string()) == text;
 }
 
-/// A fix is still printed if its file cannot be read or written.
+/// Runs `work` and swallows file errors, so that a fix is still printed if its file cannot be read
+/// or written.
 template <class Work>
 void ignoring_file_errors(const Work& work) try {
     work();

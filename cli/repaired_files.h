@@ -8,8 +8,8 @@
 /// them, so each has a hidden copy beside it, which shows whether it is still as we wrote it.
 namespace redeliver::cli {
 
-/// Never overwrites a file: a different story gets the next number. Returns the path of the file,
-/// or nothing if it cannot be written.
+/// Saves a repaired story as `wanted`. Never overwrites a file: if that name holds a different
+/// story, the next free number is used. Returns the path, or nullopt if the file cannot be written.
 std::optional<std::string> save_repaired_story(const std::filesystem::path& wanted,
                                                const std::string& text);
 

@@ -10,7 +10,7 @@
 namespace redeliver::cli {
 namespace {
 
-/// Empty unless it is a regular file that can be read.
+/// Returns the file's content, or an empty string if it is not a readable regular file.
 std::string report_text(const std::filesystem::path& file) {
     std::error_code ignored;
     if (!is_regular_file(symlink_status(file, ignored))) return {};
@@ -103,7 +103,8 @@ std::vector<std::filesystem::path> own_reports_in(const std::filesystem::path& f
          each.increment(failure)) {
         const std::string link = "href=\"" + each->path().filename().string() + "/report.html";
         if (std::error_code ignored; each->is_symlink(ignored) || !has_any(page, {link})) continue;
-        // A page that stands alone shows a finding, which remains true of the case beside it.
+        // Skip a subfolder whose only report is its page. Such a page shows a single finding, and
+        // stays valid for the case file next to it.
         if (const auto inner = reports_directly_in(each->path()); inner.size() > 1)
             files.insert(files.end(), inner.begin(), inner.end());
     }

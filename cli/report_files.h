@@ -7,7 +7,7 @@
 /// `summary.md` and `annotations.txt`. Other tools use these names too, so the content decides.
 namespace redeliver::cli {
 
-/// Whether this or an earlier release wrote the file as one of those reports. A link is none.
+/// Whether this or an earlier release of redeliver wrote `file` as a report. False for a symlink.
 bool is_own_report(const std::filesystem::path& file);
 
 /// Whether the reports in this folder are those of `redeliver test`.

@@ -79,7 +79,8 @@ bool has_hidden_secret(const std::string* command) {
     return command->find(tester::secret_prefix) != std::string::npos;
 }
 
-/// Reads the files that the run has named as they are now.
+/// Rebuilds the test options of a stored run. Its worker file and accept file are read in their
+/// current state, so that edits since the run take effect.
 TestOptions present_options(const ReviewOptions& typed, const fs::path& folder,
                             tester::StoredRun& run) {
     const auto present = [&](const std::optional<std::string>& file) -> std::optional<std::string> {
@@ -136,7 +137,8 @@ tester::Result judge_in_dialog(TestOptions& test, tester::StoredRun& run, Stream
         streams.out.print(
             "\n" + reports::labelled("saved", file + ": commit it with your tests", streams.look));
     tester::Result result = judge_again(test, run);
-    // What the user has not accepted must not be written to a missing file.
+    // If the accept file does not exist, the report would create it and accept every violation.
+    // Prevent that, because the user has accepted none in the dialog.
     if (!fs::exists(file)) test.accepted.reset();
     return result;
 }
@@ -166,7 +168,8 @@ ExitCode review_flows(const ReviewOptions& options, const fs::path& file, Stream
             reports::labelled("operation", runs[i].setup.operation.label, streams.look));
         judge_in_dialog(test, runs[i], streams);
     }
-    // An answer for one operation holds for the earlier ones too.
+    // Evaluate all operations after the last dialog, because an answer given for one operation also
+    // applies to the earlier ones.
     tester::Result whole = {.survey = stored.survey};
     whole.operations.resize(stored.survey.operations.size());
     for (auto& [index, run] : runs) whole.operations[index] = judge_again(test, run);
@@ -193,7 +196,7 @@ void restore_commands(tester::Setup& setup, const fs::path& folder) {
             if (!std::ranges::equal(plain, hidden, fits)) continue;
             for (std::size_t i = 0; i < plain.size(); ++i) *hidden[i] = *plain[i];
         } catch (const std::runtime_error&) {
-            // It is no case.
+            // This JSON file is not a case.
             continue;
         }
 }

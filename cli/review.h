@@ -16,7 +16,7 @@ struct Setup;
 namespace redeliver::cli {
 
 struct ReviewOptions {
-    /// The folder of a run, or its file of evidence.
+    /// The output folder of a test run, or its evidence file.
     std::optional<std::string> source = {};
     std::vector<std::string> ignored = {};
     std::optional<std::string> accepted = {};
@@ -27,13 +27,15 @@ struct ReviewOptions {
     bool lists_causes = false;
 };
 
-/// The parser fills `options`.
+/// Declares the options of `redeliver review`. Parsing the command line then fills `options`.
 void add_review_syntax(Syntax command, ReviewOptions& options);
 
-/// `redeliver review`: judges the stored evidence of a run again, and starts nothing.
+/// `redeliver review`: evaluates the stored evidence of a test run again, without starting any
+/// worker.
 ExitCode review(const ReviewOptions& options, Streams& streams);
 
-/// A case needs the real commands to be replayed. The cases that the run has written have them.
+/// The evidence hides the secrets in the commands of `setup`, but a case needs the real commands to
+/// be replayed. Restores them from a case file that the original run wrote into `folder`.
 void restore_commands(tester::Setup& setup, const std::filesystem::path& folder);
 
 }  // namespace redeliver::cli

@@ -35,7 +35,8 @@ ReviewDialog::Reply ReviewDialog::ask(const std::string& prompt) {
     return Reply::skip;
 }
 
-/// The user's own lines, comments and line ends stay as they are, and so does a link to the file.
+/// Appends to the accept file. Preserves its existing lines, comments and line endings, and writes
+/// through a symlink instead of replacing it.
 void ReviewDialog::append(const std::string& lines) const {
     namespace fs = std::filesystem;
     const fs::path path = fs::weakly_canonical(fs::absolute(file_));

@@ -9,16 +9,18 @@
 
 namespace redeliver::cli {
 
-/// Asks the user about a result. Each reply goes into the accept file at once, so Ctrl-C loses
-/// none.
+/// The interactive part of `redeliver review`. Each reply is written to the accept file at once, so
+/// Ctrl-C loses none.
 class ReviewDialog {
 public:
     ReviewDialog(std::string file, std::istream& in, Streams& streams)
         : file_(std::move(file)), in_(in), streams_(streams) {}
 
-    /// These return whether the file has changed. Nothing is asked twice.
+    /// This method and the two below return whether they changed the accept file. Nothing is asked
+    /// twice.
     bool ask_questions(const tester::Summary& summary);
-    /// For each place that is the only difference of a finding: whether it is best effort.
+    /// If a finding differs in only one place, such as a table, asks whether that place is best
+    /// effort and need not be exact.
     bool offer_places(const tester::Result& result);
     bool offer_endings(const tester::Result& result);
 

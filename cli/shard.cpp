@@ -60,7 +60,8 @@ JournalHeader with_stories(JournalHeader header, std::span<const Selected> stori
     std::uint64_t checksum = 0;
     for (const Selected& story : stories) {
         std::string text = write_scenario(story.scenario) + std::to_string(story.seed.value_or(0));
-        // The user's code may be in a shared library, which the checksum of the program misses.
+        // Include the fingerprint of one trial. The user's code may be in a shared library, which
+        // the checksum of the executable does not cover.
         if (!scenarios::user_systems().empty())
             text += std::to_string(run_story(story.scenario, {.seeds = 1}).fingerprint);
         checksum = checksum_of(text, checksum);
@@ -72,7 +73,8 @@ JournalHeader with_stories(JournalHeader header, std::span<const Selected> stori
 
 std::uint64_t ShardJournal::next_block() const {
     const JournalHeader& header = file_.header();
-    // Each story begins at the next shard, or the first shard would get all the short stories.
+    // Rotate the shard that runs a story's first block. Otherwise shard 1 would get all the short
+    // stories.
     const std::uint64_t first =
         (header.shard - 1 + header.shards - story_ % header.shards) % header.shards;
     return file_.next_block(story_).value_or(first);

@@ -21,10 +21,11 @@ JournalHeader parse_shard(const std::string& text, const std::vector<std::string
 /// `words` without the options that differ from shard to shard and do not change a result.
 std::vector<std::string> campaign_arguments(const std::vector<std::string>& words);
 
-/// The version and commit. Where these do not say what code runs, also a checksum of the program.
+/// Identifies this build by its version and commit. Adds a checksum of the executable if those are
+/// not enough: for an unknown or dirty commit, and for a program with a user's own system.
 std::string journal_build();
 
-/// `header` with this build and these stories.
+/// Returns `header` with the build and the checksum of the stories filled in.
 JournalHeader with_stories(JournalHeader header, std::span<const Selected> stories);
 
 /// One story's part of the journal that a shard writes.
@@ -47,11 +48,11 @@ private:
     std::uint64_t story_;
 };
 
-/// Says that the shard continues an earlier run, or has nothing left to do.
+/// Prints a note on stderr if the shard resumes an earlier run, or is already complete.
 void tell_of_journal(const JournalFile& file, Streams& streams);
 
-/// Completes the journal unless a signal has come, and says how far the shard is. `broken` has the
-/// promises that should have held, which a shard may already know to be violated.
+/// Marks the journal complete unless a signal has arrived, and prints the shard's status. `broken`
+/// lists the required promises that this shard has already seen violated.
 ExitCode finish_shard(JournalFile& file, std::uint64_t trials,
                       const std::vector<std::string>& broken, Streams& streams);
 

@@ -16,7 +16,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// As much of a command line as says where its reports go.
+/// A command line that is parsed leniently, and only far enough to find its output folder.
 struct LooseCommand {
     std::string name;
     std::map<std::string, std::string> options;
@@ -45,7 +45,8 @@ fs::path default_folder(const LooseCommand& command) try {
     std::error_code ignored;
     if (const fs::path source = command.arguments.front(); command.name == "review")
         return fs::is_regular_file(source, ignored) ? fs::path(".") / source.parent_path() : source;
-    // The values of the other options are among the arguments too.
+    // Look for the worker file. It need not be the first argument, because the lenient parser also
+    // puts the values of most options into `arguments`.
     const auto file = std::ranges::find_if(command.arguments, [&](const std::string& each) {
         return each.ends_with(".json") && fs::is_regular_file(each, ignored);
     });
@@ -58,7 +59,8 @@ fs::path default_folder(const LooseCommand& command) try {
     return "out";
 }
 
-/// Empty if the command writes no reports.
+/// Returns the folder into which the command writes its reports, or an empty path if it writes
+/// none.
 fs::path folder_of_reports(const LooseCommand& command) {
     const auto is_one_of = [&](std::initializer_list<std::string_view> names) {
         return std::ranges::count(names, command.name) > 0;
@@ -73,7 +75,7 @@ fs::path folder_of_reports(const LooseCommand& command) {
                                     fs::is_directory(command.name, ignored);
         return has_out && writes_reports ? out->second : "";
     }
-    // The replay of a case leaves the reports of its campaign alone.
+    // `test --case` replays one trial, and does not replace the reports of the full run.
     if (command.options.contains("--case")) return {};
     fs::path folder = has_out ? fs::path(out->second) : default_folder(command);
     if (const auto shard = command.options.find("--shard"); shard != command.options.end()) {
@@ -81,7 +83,8 @@ fs::path folder_of_reports(const LooseCommand& command) {
         if (slash == std::string::npos) return {};
         folder /= "shard-" + std::string(shard->second).replace(slash, 1, "-of-");
     }
-    // The simulator may use the same folder, and the user has not named it.
+    // Without --out, touch the default folder only if its reports came from `redeliver test`. The
+    // simulator's commands may use the same folder.
     return has_out || has_reports_of_test(folder) ? folder : "";
 }
 

@@ -11,11 +11,12 @@ namespace redeliver::cli {
 /// publish them as its result.
 class StaleReports {
 public:
-    /// Construct it before the command writes anything. `words` is all that was typed after the
-    /// program's name. They need not be valid, because a mistyped option is a failed start too.
+    /// Construct this before the command writes anything. `words` are the command-line arguments.
+    /// They need not be valid, because a mistyped option would leave stale reports behind too.
     explicit StaleReports(const std::vector<std::string>& words);
 
-    /// Removes those that the command has not replaced. Returns their folder if it removed any.
+    /// Removes the old reports that the command has not overwritten. Returns their folder if it
+    /// removed any.
     std::optional<std::filesystem::path> remove() const;
 
 private:

@@ -85,7 +85,8 @@ void StoryExploration::examine_violations(std::size_t most,
         breach.explain =
             fmt::format("{} --promise {}{}", command_by_settings("explain", example), promise->name,
                         options_.hints == scenarios::Hints::hidden ? " --no-hints" : "");
-        // A failure comes first, but must not cost the story's own subject its page.
+        // Unexpected violations are explained first. With --out, the promises that the story breaks
+        // on purpose have a separate limit, so that they still get their pages.
         const bool has_own_limit =
             options_.folder && promise->expected == scenarios::Expected::breaks;
         const std::size_t position = has_own_limit ? ++expected_breaks : breaches_.size();
@@ -98,7 +99,8 @@ void StoryExploration::examine_violations(std::size_t most,
     }
 }
 
-/// Every trial of an enumeration has a fault, also if the promise breaks without one.
+/// Returns the trial to show for a violated promise. The trials of an enumeration all have a fault,
+/// so the fault is dropped if the promise also breaks without it.
 scenarios::Finding StoryExploration::example_of(const scenarios::ExploredPromise& promise) {
     const scenarios::Finding& example = promise.example.value();
     if (options_.strategy != ExploreOptions::Strategy::enumerate) return example;
@@ -116,7 +118,7 @@ bool StoryExploration::prints_all_fixes() const {
 const explore::ExplainedCase* StoryExploration::explain(std::string_view promise,
                                                         scenarios::Case found) {
     scenarios::Patience patience = explore::brief;
-    // Shrinking, the seeds and the proof each get this time.
+    // Split the --seconds budget in three: shrinking, trying seeds and the proof each get a third.
     if (options_.seconds && std::chrono::seconds(*options_.seconds) < 3 * patience.length())
         patience.time = std::chrono::milliseconds(std::chrono::seconds(*options_.seconds)) / 3;
     const bool has_all_faults = options_.variants.empty() && options_.left_out.empty();
@@ -146,7 +148,7 @@ void StoryExploration::describe_original(explore::ExplainedCase& explained) {
     const scenarios::Case& original = explained.shrunk.best = explained.original;
     explained.result =
         runner_.run(original.scenario, original.plan, original.seed, scenarios::Level::everything);
-    // The trial itself, and then one without each fault and without the schedule.
+    // The budget: the original trial, one trial without each fault, and one without the schedule.
     const scenarios::Patience patience{.trials = original.plan.faults.size() + 2};
     const scenarios::Explanation needs =
         scenarios::explain(runner_, original, explained.shrunk.breakage,

@@ -18,16 +18,18 @@ namespace redeliver::cli {
 /// Explores one story, and then saves and explains what broke.
 class StoryExploration {
 public:
-    /// All arguments must outlive it.
+    /// All arguments must outlive this object.
     StoryExploration(const ExploreOptions& options, const Selected& story, Streams& streams);
     StoryExploration(const StoryExploration&) = delete;
     StoryExploration& operator=(const StoryExploration&) = delete;
 
-    /// Runs the trials, or takes them from the journal. `earlier_seconds` were spent on those.
+    /// Runs the trials, or reads their results from the journal. `earlier_seconds` is the time that
+    /// the journal's trials took.
     const reports::Explored& search(scenarios::Journal* journal, double earlier_seconds = 0);
-    /// Call it once, after `search`. With `--out`, it writes a case for each broken promise, and
-    /// links their pages from `page_folder`. It explains up to `most` of the story's promises,
-    /// and with `--out` as many more of those under `breaks`.
+    /// Call this once, after `search`. Explains up to `most` of the violated promises. With
+    /// `--out`, it also explains up to `most` of those that the story expects to break, writes a
+    /// case for each violated promise, and makes the links to their pages relative to
+    /// `page_folder`.
     void examine_violations(std::size_t most, const std::filesystem::path& page_folder);
 
     const reports::Explored& explored() const { return explored_.value(); }
@@ -36,7 +38,7 @@ public:
     std::string command() const;
 
 private:
-    /// The number of trials if that is known, and else 0.
+    /// The number of trials that the search will run, or 0 if that is not known.
     std::uint64_t expected_trials() const;
     scenarios::Finding example_of(const scenarios::ExploredPromise& promise);
     const explore::ExplainedCase* explain(std::string_view promise, scenarios::Case found);
@@ -45,7 +47,8 @@ private:
     /// Writes a case, and returns the command that replays it.
     std::string save_case(std::string_view promise, std::string_view file,
                           const scenarios::Case& found) const;
-    /// A command about the same trial that needs no file but the story.
+    /// Returns a `replay` or `explain` command for the finding's trial. It passes the faults as
+    /// `--set` options, so it needs no case file.
     std::string command_by_settings(std::string_view name, const scenarios::Finding& finding) const;
     bool prints_all_fixes() const;
 
@@ -56,7 +59,7 @@ private:
     scenarios::TrialRunner runner_;
     scenarios::Exploration result_;
     std::optional<reports::Explored> explored_;
-    std::deque<explore::ExplainedCase> explained_;  // The breaches point into it.
+    std::deque<explore::ExplainedCase> explained_;  // `breaches_` points into this deque.
     std::vector<reports::ReplayableBreach> breaches_;
 };
 

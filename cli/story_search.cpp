@@ -9,7 +9,8 @@ namespace redeliver::cli {
 
 namespace {
 
-/// `Dead-lettered` becomes ` dead lettered `, so that each word follows a blank.
+/// Normalizes text for searching: `Dead-lettered` becomes ` dead lettered `, so that each word
+/// follows a space.
 std::string searchable(std::string_view text) {
     std::string words = " ";
     for (const char each : text) {
@@ -19,12 +20,14 @@ std::string searchable(std::string_view text) {
     return words + " ";
 }
 
-/// How the stories may write a word. Each spelling is the start of a word or of a phrase.
+/// Returns the stem or the synonyms to search for in place of `word`. Each is matched as the start
+/// of a word or phrase.
 std::vector<std::string> spellings_of(const std::string& word) {
     static const std::vector<std::string> pending_list = {
         "pending list", "pending entr", "stays pending", "drops pending", "spares pending",
         "xpending",     "xautoclaim",   "xclaim",        "xack",          "idle threshold"};
-    // By the start of the word. The stem `order` would find every story about a shop.
+    // Each key matches the search words that start with it. `ordering` is listed because its stem,
+    // `order`, would find every story about a shop.
     static const std::vector<std::pair<std::string_view, std::vector<std::string>>> synonyms = {
         {"ordering",
          {"ordering", "in order ", "out of order", "reorder", "overtak", "keep order ",
@@ -58,7 +61,8 @@ bool mentions(std::string_view text, std::string_view subject) {
     return !word.empty();
 }
 
-/// The promises that hold are left out, because most stories list the same ones.
+/// Returns the searchable text of a story. The promises that should hold are left out, because most
+/// stories list the same ones.
 std::string description_of(const scenarios::Scenario& story) {
     std::string text = story.name + " " + story.story;
     for (const std::string& promise : story.expect.breaks) text += " " + promise;

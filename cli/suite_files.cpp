@@ -44,13 +44,13 @@ bool looks_like_a_story(const JsonValue& file) {
            2 * known > std::ssize(file.children);
 }
 
-/// The same question for a text that is not valid JSON.
+/// The fallback of looks_like_a_story() for a text that is not valid JSON.
 bool mentions_story_keys(std::string_view text) {
     return text.find("\"name\"") != std::string_view::npos &&
            text.find("\"story\"") != std::string_view::npos;
 }
 
-/// `charge` of `charge-2`. redeliver adds such a number to a name that is taken.
+/// Strips a numeric suffix: `charge-2` gives `charge`. redeliver adds one to a name that is taken.
 std::string without_number(const std::string& name) {
     const std::size_t dash = name.find_last_not_of("0123456789");
     const bool has_number = dash < name.size() - 1 && name[dash] == '-';
@@ -77,8 +77,8 @@ bool is_saved_fix(const fs::path& path, const JsonValue& story) {
            (folder == name->text || without_number(folder) == name->text);
 }
 
-/// The names of the other JSON files in output folders. Most runs leave some, so a note about them
-/// would hide the notes that matter.
+/// Whether the file has the name of one of redeliver's JSON outputs. These are skipped silently:
+/// most runs leave some, and notes about them would bury the notes that matter.
 bool has_output_name(const fs::path& path) {
     constexpr auto names = std::to_array<std::string_view>(
         {"case.json", "shrunk.json", "report.json", "trace.json", "perfetto.json", "sweep.json",
@@ -92,12 +92,13 @@ public:
 
     SuiteFiles run() {
         std::error_code failure;
-        // A link to a folder above the suite would lead to all of its neighbours.
+        // Mark the root and its ancestors as visited. Otherwise a symlink to an ancestor would pull
+        // in all the folders next to the suite.
         for (fs::path above = fs::canonical(root_, failure); visited_.insert(above).second;)
             above = above.parent_path();
         if (failure = search(root_); failure)
             throw UsageError(fmt::format("cannot read {}: {}", root_.string(), failure.message()));
-        // Links come last, so that a folder has its real path if that is in the suite.
+        // Follow symlinks last, so that a folder inside the suite is listed under its real path.
         for (std::size_t next = 0; next < links_.size(); ++next) enter(fs::path(links_[next]));
         std::ranges::sort(files_.found);
         std::ranges::sort(files_.skipped);

@@ -3,15 +3,15 @@
 #include <string>
 #include <vector>
 
-/// Finds the files that a folder of stories stands for.
+/// Finds the story files in a folder that was passed to a command.
 namespace redeliver::cli {
 
 /// Each path begins with the folder as it was typed, and each list is sorted.
 struct SuiteFiles {
     /// The `.json` files in the folder itself. Each must be a story or a case.
     std::vector<std::string> direct;
-    /// The stories among its `.jsonc` files and in its subfolders, where other JSON is common.
-    /// They may still be malformed.
+    /// The `.jsonc` files and the files in subfolders that look like stories. Other JSON is common
+    /// there, so it is filtered out. These files may still be malformed.
     std::vector<std::string> found;
     /// What was left out although it might be a story, each as `PATH (REASON)`.
     std::vector<std::string> skipped;

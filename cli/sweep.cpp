@@ -45,7 +45,7 @@ public:
                     tried_.size() * seeds_.count, streams.err_look, streams.err) {}
 
     ExitCode run() {
-        // Twice as many are looked at where something is wanted.
+        // Leave room for twice as many seeds, because --want checks its candidates with more seeds.
         if (seeds_.first > std::numeric_limits<std::uint64_t>::max() - 2 * seeds_.count)
             throw UsageError(fmt::format("--from: '{}' is too large to leave room for {}",
                                          seeds_.first, reports::counted(seeds_.count, "seed")));
@@ -188,7 +188,7 @@ private:
     scenarios::Grid grid_;
     scenarios::Seeds seeds_;
     std::map<std::size_t, scenarios::Overload> overloads_;
-    std::vector<std::size_t> tried_;  ///< Combinations.
+    std::vector<std::size_t> tried_;  ///< The grid indexes of the combinations to run.
     Progress progress_;
     std::atomic<std::uint64_t> done_ = 0;
 };

@@ -19,24 +19,26 @@ struct SweepOptions {
     std::string story;
     std::vector<scenarios::Axis> axes;
     std::vector<scenarios::Wish> wishes;
-    /// The totals that get a column, divided by the messages.
+    /// The totals to show in extra columns, each divided by the number of messages.
     std::vector<std::string> per_message;
     /// Whether the lag of each Kafka partition is shown.
     bool shows_partitions = false;
-    /// Faults that the answer need not survive.
+    /// The kinds of fault that the recommended values need not survive (--without).
     std::vector<scenarios::FaultVariant> left_out;
-    /// Of each combination; none is as many as take a minute or so.
+    /// The number of seeds for each combination. By default, as many as fit into about a minute in
+    /// total.
     std::optional<std::uint64_t> seeds;
     std::uint64_t first_seed = 1;
     std::uint32_t jobs = 1;
     std::vector<std::string> settings;
     Form form = Form::text;
-    /// Where to write; none writes nothing.
+    /// The output folder. If unset, no files are written.
     std::optional<std::string> folder;
 };
 
-/// `redeliver sweep`: the same seeds of a story with every combination of some values, and which of
-/// them do what is wanted. Ends early with what there is when a signal comes.
+/// `redeliver sweep`: runs the same seeds of a story with every combination of the --vary values,
+/// and reports which combinations meet the --want conditions. After a signal, it stops and reports
+/// the results so far.
 ExitCode sweep(const SweepOptions& options, Streams& streams);
 
 }  // namespace redeliver::cli

@@ -9,7 +9,7 @@
 
 namespace redeliver::cli {
 
-/// The options of `redeliver sweep` as they are typed.
+/// Declares and validates the command-line options of `redeliver sweep`.
 class SweepArguments {
 public:
     explicit SweepArguments(Syntax command);

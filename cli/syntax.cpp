@@ -16,8 +16,8 @@ namespace redeliver::cli {
 
 namespace {
 
-/// `take` gets all that was typed for the option, once. CLI11's own way to fill a variable is a
-/// template that knows every type there is, and is as slow to compile.
+/// Adds an option that calls `take` once, with all of its values. This avoids CLI11's template for
+/// binding variables, which supports every type and is slow to compile.
 CLI::Option& add(CLI::App& command, const char* name, const char* placeholder, const char* says,
                  const std::function<void(const std::vector<std::string>&)>& take) {
     const auto take_all = [take](const std::vector<std::string>& typed) {
@@ -123,7 +123,7 @@ Option Syntax::option(const char* name, const char* placeholder, std::optional<s
 Option Syntax::option(const char* name, const char* placeholder, std::vector<std::string>& texts,
                       const char* says) const {
     const bool is_argument =
-        name[0] != '-';  // They follow one another, where an option is repeated.
+        name[0] != '-';  // An argument takes many words. An option takes one per use.
     return Option(*add(*command_, name, placeholder, says,
                        [&texts](const std::vector<std::string>& typed) { texts = typed; })
                        .expected(CLI::detail::expected_max_vector_size)
@@ -163,7 +163,7 @@ ProgramSyntax::ProgramSyntax(const std::string& name, const std::string& says,
 ProgramSyntax::~ProgramSyntax() = default;
 
 Syntax ProgramSyntax::command(const char* group, const char* name, const char* says) {
-    // It would inherit the footer.
+    // Clear the footer, which the subcommand would otherwise inherit from the program.
     return Syntax(*program_->add_subcommand(name, says)->group(group)->footer(""));
 }
 
@@ -180,7 +180,7 @@ ProgramInfo ProgramSyntax::info() const {
 
 std::optional<HelpWanted> ProgramSyntax::parse(std::vector<std::string> words) {
     const bool is_verbose = std::ranges::count(words, "--verbose") > 0;
-    std::ranges::reverse(words);  // As CLI11 wants them.
+    std::ranges::reverse(words);  // CLI11 expects the arguments in reverse order.
     try {
         program_->parse(std::move(words));
     } catch (const CLI::CallForHelp&) {

@@ -7,8 +7,8 @@
 
 #include "cli/command_info.h"
 
-/// What can be typed, and how it reads in the help. CLI11 does the work behind this, in syntax.cpp
-/// alone: it takes longer to compile than everything else here together.
+/// A thin wrapper around CLI11 for declaring commands, options and their help. In this folder,
+/// only syntax.cpp includes CLI11, which takes longer to compile than all the rest together.
 namespace CLI {
 class App;
 class Option;
@@ -16,7 +16,8 @@ class Option;
 
 namespace redeliver::cli {
 
-/// One option or argument of a command, to say how it goes with others.
+/// A handle to a declared option or argument, for adding constraints such as `needs` and
+/// `excludes`.
 class Option {
 public:
     explicit Option(CLI::Option& option) : option_(&option) {}
@@ -25,16 +26,17 @@ public:
     Option excludes(Option other) const;
     Option needs(Option other) const;
     Option in_group(const char* heading) const;
-    /// Several values in one word, with this between them.
+    /// Lets one word hold several values, separated by `delimiter`.
     Option separated_by(char delimiter) const;
 
 private:
     CLI::Option* option_;
 };
 
-/// What can follow the name of a command. Whatever is typed goes to the variables that are named
-/// here, as text: numbers are read afterwards, so that all are refused in one way. A name without
-/// dashes is that of an argument; `placeholder` stands for the value in the help.
+/// Declares the options and arguments of one command. Parsing stores each value in the given
+/// variable as text. Numbers are converted later, so that all invalid ones get the same kind of
+/// error. A name without dashes declares a positional argument. `placeholder` stands for the value
+/// in the help.
 class Syntax {
 public:
     explicit Syntax(CLI::App& command) : command_(&command) {}
@@ -44,19 +46,19 @@ public:
                   const char* says) const;
     Option option(const char* name, const char* placeholder, std::optional<std::string>& text,
                   const char* says) const;
-    /// Can be repeated, with one value each time.
+    /// Declares a repeatable option, which takes one value each time.
     Option option(const char* name, const char* placeholder, std::vector<std::string>& texts,
                   const char* says) const;
-    /// The story or the file that a command is about. It may be left out where only one can be
-    /// meant.
+    /// Declares the argument that names the command's story or file. It is optional in a program
+    /// built for a single system.
     Option story(const char* placeholder, std::string& text, const char* says) const;
-    /// The same for one or more.
+    /// Like story(), for a command that takes one or more stories.
     Option stories(const char* placeholder, std::vector<std::string>& texts,
                    const char* says) const;
-    /// What the help teaches below the options.
+    /// Sets the text that the help prints below the options.
     void teach(std::string_view text) const;
 
-    /// It works, but the help does not tell of it.
+    /// Hides the command from the help. The command still works.
     void hide() const;
 
     bool is_used() const;
@@ -81,7 +83,8 @@ public:
     Syntax command(const char* group, const char* name, const char* says);
 
     ProgramInfo info() const;
-    /// Fills the variables. Where help is asked for, that is the answer. Throws UsageError.
+    /// Parses `words` into the declared variables. Returns a HelpWanted if the user asked for help.
+    /// Throws UsageError.
     std::optional<HelpWanted> parse(std::vector<std::string> words);
 
 private:

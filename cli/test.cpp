@@ -176,7 +176,8 @@ private:
         if (result_.stored) keep_evidence(*result_.stored);
         if (options_.shard && !files_.are_for_review() && !result_.survey)
             writing.attempt([&] {
-                // A shard that lacks the files of a finding must not look complete.
+                // Rethrow any earlier write error first: a shard that lacks the files of a finding
+                // must not look complete.
                 writing.finish();
                 keep_shard(campaign, examples);
             });
@@ -188,7 +189,7 @@ private:
     ExitCode write_campaign(const tester::CampaignResult& campaign) {
         Writing writing;
         keep_files(campaign, writing);
-        // Without a page, the terminal must have everything.
+        // If no report page could be written, print all details to the terminal.
         words_.is_verbose = options_.is_verbose || words_.index_page.empty();
         display_.print(options_.is_json
                            ? reports::worker_document(campaign, words_, options_.command, findings_)
@@ -225,7 +226,8 @@ private:
             fmt::format("the index page and the files for CI are missing: {}", error.what()));
     }
 
-    /// The verdict does not need the file, so a failure to write it is only a note.
+    /// Writes the evidence file for `redeliver review`. The verdict does not depend on it, so a
+    /// write error only becomes a note.
     void keep_evidence(const tester::StoredRun& run) try {
         write_evidence_file(run, options_, typed_without_password(), files_.folder());
     } catch (const std::exception& error) {
@@ -237,7 +239,7 @@ private:
         return without_passwords(streams_.typed, options_.setup);
     }
 
-    /// A missing --accept file is written with everything that breaks now.
+    /// If the --accept file does not exist, creates it with every violation of this run.
     void write_accepted(const tester::CampaignResult& campaign) {
         if (std::filesystem::exists(*options_.accepted) || campaign.tried.empty()) return;
         const tester::KnownBreaches all = accepting_everything(campaign);

@@ -19,7 +19,7 @@
 namespace redeliver::cli {
 namespace {
 
-/// The headings of the help, each by the flag with which its part of the option table begins.
+/// The headings of the help. Each key is the first flag of its group in tester::option_table().
 const std::map<std::string_view, const char*> option_groups = {
     {"--workers", "Workers and messages"}, {"--broker", "The broker"},
     {"--postgres", "Other servers"},       {"--isolate", "The workers' network"},
@@ -72,7 +72,7 @@ void TestArguments::take_command(std::vector<std::string>& words) {
     const auto dashes = std::ranges::find(words, "--");
     if (dashes != words.end()) worker_.assign(dashes + 1, words.end());
     words.erase(dashes, words.end());
-    // Its number can be left out, also before the name of a file.
+    // The number after --first is optional, even if a file name follows. Insert the default.
     const auto first = std::ranges::find(words, "--first");
     if (first == words.end()) return;
     const auto next = first + 1;
@@ -84,7 +84,8 @@ TestOptions TestArguments::options() const try {
     if (slots_.at("--schema").is_given) return {.prints_schema = true};
     TestOptions options;
     if (!files_.empty()) {
-        // Reports write the names of faults with spaces.
+        // Reports print fault names with spaces, so users may type `--only killed before`. The
+        // second word is then parsed as a file. Suggest the spelling with hyphens.
         for (const char* const flag : {"--only", "--with", "--without"})
             for (const std::string& start : slots_.at(flag).texts)
                 if (const std::string name = fmt::format("{} {}", start, fmt::join(files_, " "));
@@ -93,7 +94,7 @@ TestOptions TestArguments::options() const try {
                                                  name, tester::replaced(name, " ", "-")));
         if (const auto advice = tester::compose::advice_if_compose(files_.front()))
             throw UsageError("test: " + *advice);
-        // The user has probably forgotten the dashes.
+        // The user has probably forgotten the `--` before the worker's command.
         if (files_.size() > 1 || !is_json_file(files_.front()))
             throw UsageError(
                 fmt::format("test: found '{}', expected a file that ends in .json, or a command "

@@ -12,23 +12,25 @@
 
 namespace redeliver::cli {
 
-/// The options of `redeliver test` as they are typed.
+/// Declares and validates the command-line options of `redeliver test`.
 class TestArguments {
 public:
     explicit TestArguments(Syntax command);
     TestArguments(const TestArguments&) = delete;
     TestArguments& operator=(const TestArguments&) = delete;
 
-    /// Takes what stands behind `--`: the command to be tested, whose options are its own.
+    /// Removes `--` and the worker's command after it from `words`, and keeps that command. Its
+    /// options must not be parsed as ours.
     void take_command(std::vector<std::string>& words);
 
     /// Throws UsageError, and scenarios::BadInput for a file.
     TestOptions options() const;
-    /// The same words typed behind `redeliver init worker`, whose file they are to be written into.
+    /// Returns the options for `redeliver init worker`, which takes the same arguments and saves
+    /// them in a worker file.
     InitWorkerOptions init_options() const;
 
 private:
-    /// What was typed for one row of the table of options.
+    /// The command-line values for one row of tester::option_table().
     struct Slot {
         bool is_given = false;
         std::optional<std::string> text;

@@ -22,14 +22,14 @@ TestCheckpoint::TestCheckpoint(const TestOptions& options, const WorkerFiles& fi
                    .folder = fs::path(files.folder()) / checkpoint_folder} {}
 
 void TestCheckpoint::begin() {
-    // The index goes first, because it links to the rest.
+    // Replace the index page first, because the old one links to the files that are removed next.
     give_up(std::string(tester::not_ended));
     remove_earlier_reports(files_.folder());
 }
 
 void TestCheckpoint::give_up(const std::string& reason) {
     last_.summary.stopped = reason;
-    // A run without findings needs no output folder.
+    // Ignore write errors, because a run without findings needs no output folder.
     Writing().attempt([this] { write_reports(); });
 }
 
@@ -47,7 +47,8 @@ void TestCheckpoint::save(const tester::Result& so_far) {
 void TestCheckpoint::save_evidence(const tester::Result& result, const fs::path& folder) {
     if (result.stored && saved_evidence_.insert(result.stored).second)
         write_evidence_file(*result.stored, options_, typed_, folder);
-    // Only the evidence of a finished operation comes again.
+    // Remember only the evidence of finished operations. Later checkpoints pass that in again, and
+    // it need not be rewritten.
     if (result.summary.stopped == tester::not_ended) saved_evidence_.erase(result.stored);
 }
 

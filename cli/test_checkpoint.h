@@ -13,8 +13,8 @@
 
 namespace redeliver::cli {
 
-/// Keeps the output folder true while a test runs, so that it can be killed at any moment. The
-/// reports say that they are incomplete, and have the findings so far.
+/// Keeps the output folder up to date while a test runs, so that the test can be killed at any
+/// moment. The reports are marked as incomplete, and have the findings so far.
 class TestCheckpoint {
 public:
     /// `typed` is the command line, without passwords.
@@ -22,11 +22,11 @@ public:
 
     /// Replaces the reports of an earlier run with ones that say "incomplete".
     void begin();
-    /// Throws OutputError.
+    /// Writes the reports and the evidence for the trials so far. Throws OutputError.
     void save(const tester::Result& so_far);
-    /// The run ends without a result, for this reason.
+    /// Records in the reports that the run ended without a result, and why.
     void give_up(const std::string& reason);
-    /// Removes the files of its findings. Call it when the final reports have replaced its own.
+    /// Removes the checkpoint's files of findings. Call this after the final reports are written.
     void remove() const;
 
 private:
@@ -39,7 +39,8 @@ private:
     const TestOptions& options_;
     const WorkerFiles& files_;
     std::string typed_;
-    /// The final report has its own copies, so that no finding is missing while it is written.
+    /// The checkpoint writes its findings into a subfolder of its own, so that none is missing
+    /// while the final report writes its copies.
     TestOptions own_options_;
     WorkerFiles own_files_{own_options_, files_};
     std::map<FindingKey, reports::ToldFinding> saved_;

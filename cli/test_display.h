@@ -81,7 +81,8 @@ public:
         progress_.set_time_left(left);
     }
 
-    /// The user has something to look at while the remaining trials run.
+    /// Prints the first confirmed finding at once, so that the user can read it while the remaining
+    /// trials run.
     void on_confirmed(const tester::Finding& finding, double seconds) override {
         if (options_.is_json || std::exchange(has_first_, true)) return;
         const std::uint32_t message = finding.breach.message;
@@ -107,7 +108,7 @@ public:
         streams_.err.flush();
     }
 
-    /// On one line, because it holds paths and options to copy.
+    /// Prints a warning on stderr without wrapping it, because it has paths and options to copy.
     void warn(std::string_view label, const std::string& text) {
         complain(fmt::format("{:11}{}\n", label, scenarios::printable(text)));
     }
@@ -119,9 +120,9 @@ private:
     Streams& streams_;
     TestProgress progress_;
     Save save_;
-    /// With what the run has found out itself.
+    /// The user's setup, plus what the run has detected by itself.
     tester::Setup setup_;
-    /// With flows: `POST /orders: `.
+    /// In a test with flows, the prefix that names the current operation, such as `POST /orders: `.
     std::string operation_;
     bool has_first_ = false;
 };

@@ -25,7 +25,8 @@ namespace fs = std::filesystem;
 struct FoundShard : reports::StoredShard {
     fs::path path;
 
-    /// A shard comes from elsewhere, so it must not make `merge` copy files outside its folder.
+    /// Resolves a file name from the shard file. That file is untrusted input, so a name outside
+    /// the shard's folder throws UsageError.
     fs::path file(const std::string& name) const {
         const fs::path root = fs::canonical(fs::absolute(path).parent_path());
         const fs::path inside = fs::weakly_canonical(root / name).lexically_relative(root);
@@ -117,7 +118,8 @@ std::vector<ShardFinding> located(const std::vector<FoundShard>& shards,
     return all;
 }
 
-/// The first baseline, and the longest delay.
+/// Merges the facts of the shards. Takes the baseline's steps and effects from the first shard that
+/// has them, and the longest delay from any shard.
 reports::RecordFacts merged_facts(const std::vector<FoundShard>& shards) {
     reports::RecordFacts facts;
     for (const FoundShard& shard : shards) {

@@ -12,7 +12,7 @@ namespace redeliver::cli {
 void TestProgress::show(std::string_view waiting_for) {
     using namespace std::chrono_literals;
     const Clock::time_point now = Clock::now();
-    // A wait may show in brackets how far it has come.
+    // The text may end with its progress in parentheses. A change in that part is not a new wait.
     const auto subject = [](std::string_view text) { return text.substr(0, text.find(" (")); };
     if (subject(waiting_for) != subject(waiting_for_)) waiting_since_ = now;
     waiting_for_ = waiting_for;
@@ -26,7 +26,7 @@ void TestProgress::show(std::string_view waiting_for) {
     if (!waiting_for_.empty() && (!streams_.err_is_terminal || now - waiting_since_ > 1s))
         text += ", waiting for " + scenarios::printable(waiting_for_);
     is_on_screen_ = streams_.err_is_terminal;
-    // A line that wraps cannot be erased.
+    // Truncate to the terminal's width, because a line that wraps cannot be erased.
     streams_.err.print(is_on_screen_ ? "\r" + text.substr(0, streams_.err_look.width - 1) + "\x1b[K"
                                      : text + "\n");
     streams_.err.flush();

@@ -15,11 +15,11 @@ class TestProgress {
 public:
     explicit TestProgress(Streams& streams) : streams_(streams) {}
 
-    /// `12 of 35 trials`
+    /// Sets the text for the current stage, such as `12 of 35 trials`.
     void set_stage(std::string stage) { stage_ = std::move(stage); }
-    /// Zero if it is not known.
+    /// Pass zero if the remaining time is not known.
     void set_time_left(std::chrono::duration<double> left) { time_left_ = left; }
-    /// Cheap enough to call all the time.
+    /// Prints the progress line if one is due. Cheap enough to call in a polling loop.
     void show(std::string_view waiting_for);
     /// Call before printing anything else.
     void erase();

@@ -15,9 +15,11 @@
 namespace redeliver::cli {
 namespace {
 
-/// Without passwords of databases and the content of --env-file, which may differ between machines.
+/// Returns a checksum for each option, with which `merge` verifies that all shards ran the same
+/// test. Database passwords and the content of --env-file are left out, because they may differ
+/// between machines.
 std::map<std::string, std::string> option_checksums(const TestOptions& options) {
-    // These change neither the plan nor the verdict on a trial.
+    // These options may differ between shards: they change neither the plan nor a trial's verdict.
     constexpr auto may_differ =
         std::to_array<std::string_view>({"--jobs", "--seconds", "--first", "--out"});
     std::map<std::string, std::string> values;

@@ -13,7 +13,8 @@ namespace redeliver::cli {
 inline constexpr std::string_view shard_file_name = "shard.json";
 inline constexpr std::string_view shard_texts_name = "texts.json";
 
-/// The folder for the files of a run. A shard has its own in --out, so that shards can share that.
+/// The folder for the files of a run. Each shard gets a subfolder of --out, so that all shards can
+/// use the same --out.
 std::string results_folder(const TestOptions& options);
 
 /// Removes the shard's earlier result, which `merge` must not find if this run is killed. Throws
@@ -25,7 +26,8 @@ void write_test_shard(const TestOptions& options, const reports::WorkerRun& run,
 /// Makes the shard's own reports say that they are about only a part of the run.
 void mark_as_shard(const TestOptions& options, reports::CampaignWords& words);
 
-/// With flows, this takes the place of the files of a shard, and a review needs it too.
+/// Writes the list of operations of a test with flows. `review` reads it, and `merge` reads it in
+/// place of shard.json.
 void write_survey_file(const TestOptions& options, const tester::FlowSurvey& survey,
                        const std::string& typed);
 

@@ -22,7 +22,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// A word that stays on one line, and that a shell reads back unchanged.
+/// Quotes a word for the shell. Control characters are escaped, so that the result stays on one
+/// line.
 std::string one_line_word(const std::string& word) {
     if (scenarios::printable(word) == word) return reports::shell_word(word);
     std::string text = "$'";
@@ -57,7 +58,8 @@ std::vector<std::string> write_logs(const WorkerFiles::Logs& logs, const fs::pat
 void write_evidence_file(tester::StoredRun run, const TestOptions& options,
                          const std::string& typed, const fs::path& folder) {
     run.typed = typed;
-    // A review may run in another folder, or in another checkout.
+    // Store the paths relative to the output folder, because a review may run in another working
+    // directory or checkout.
     for (std::optional<std::string>* const file : {&run.accept_file, &run.ignore_file})
         if (file->has_value())
             *file = fs::proximate(fs::absolute(file->value()), fs::absolute(folder)).string();
@@ -68,8 +70,9 @@ void write_evidence_file(tester::StoredRun run, const TestOptions& options,
 WorkerFiles::WorkerFiles(const TestOptions& options, Use use)
     : options_(options), use_(use), folder_(results_folder(options)) {}
 
-/// Files of an earlier run are replaced. Those written since this run began belong to a run at the
-/// same time, or to another finding, so the name gets a number.
+/// Returns a subfolder for `name`. A folder left by an earlier run is reused. A folder modified
+/// since this run began belongs to a concurrent run or to another finding, so the name gets a
+/// number, as in `name.2`.
 fs::path WorkerFiles::claim_folder(const std::string& name) const {
     for (int number = 1;; ++number) {
         const fs::path folder =
@@ -113,7 +116,8 @@ reports::ToldFinding WorkerFiles::keep(const tester::Finding& finding,
     if (const auto& application = finding.record.application) {
         const fs::path copies = folder / "changed-files";
         std::error_code ignored;
-        // The evidence has no files, so a review leaves those of the run.
+        // The evidence does not contain the changed files, so a review keeps the copies that the
+        // original run made.
         if (!are_for_review()) fs::remove_all(copies, ignored);
         for (const auto& [path, bytes] : application->files)
             write_file(fs::absolute(copies) += path, bytes);
@@ -139,7 +143,8 @@ reports::ToldFinding WorkerFiles::copy(const ShardFinding& finding) const {
     const fs::path folder = claim_folder(reports::file_name(*from.finding, from.key));
     reports::ToldFinding told =
         copy_trial(finding, folder.string() + ".json", folder / "report.html");
-    // The verdict needs none of the rest, and an upload may leave out logs and hidden files.
+    // Ignore errors from here on. The verdict does not need logs or changed files, and a CI upload
+    // may leave out logs and hidden files.
     std::error_code error;
     told.logs.clear();
     for (const std::string& log : from.logs)

@@ -19,7 +19,8 @@ struct ShardFinding {
     std::string former_case;
 };
 
-/// Writes what `review` reads. `typed` is the command line. Throws OutputError.
+/// Writes the evidence file that `redeliver review` reads. `typed` is the command line. Throws
+/// OutputError.
 void write_evidence_file(tester::StoredRun run, const TestOptions& options,
                          const std::string& typed, const std::filesystem::path& folder);
 
@@ -31,7 +32,7 @@ public:
     enum class Use : std::uint8_t { test, review };
 
     explicit WorkerFiles(const TestOptions& options, Use use = Use::test);
-    /// For one operation of that run.
+    /// The files of one operation within the run `whole`.
     WorkerFiles(const TestOptions& options, const WorkerFiles& whole)
         : WorkerFiles(options, whole.use_) {
         began_ = whole.began_;
@@ -45,7 +46,7 @@ public:
     /// Writes a case and a page for each example, all in one folder.
     std::vector<reports::ToldFinding> keep_examples(const std::vector<tester::Finding>& examples,
                                                     const tester::Result& result) const;
-    /// The same two for a merge, which copies what a shard has written.
+    /// Like keep() and keep_examples(), but for `merge`: these copy the files that a shard wrote.
     reports::ToldFinding copy(const ShardFinding& finding) const;
     std::vector<reports::ToldFinding> copy_examples(
         const std::vector<ShardFinding>& examples) const;

@@ -11,7 +11,7 @@ namespace redeliver::cli {
 Written::Written(const Selected& story, const std::vector<std::string>& settings) {
     for (const std::string& setting : settings)
         paths_.push_back(setting.substr(0, setting.find('=')));
-    // A pipe is empty once it has been read.
+    // Reread only regular files. A pipe is empty once it has been read.
     if (!is_file(story.argument) || !std::filesystem::is_regular_file(story.argument)) return;
     const scenarios::json::Value whole =
         scenarios::json::parse(read_file(story.argument), story.argument);

@@ -8,12 +8,13 @@
 
 namespace redeliver::cli {
 
-/// Which values of its system a story has from whoever wrote it, or from the command line.
+/// Records which settings of a story's system were set explicitly, in the story file or with
+/// `--set`.
 class Written {
 public:
     Written(const Selected& story, const std::vector<std::string>& settings);
 
-    /// Of `worker.claim`.
+    /// Whether the setting at `path`, such as `worker.claim`, was set explicitly.
     bool has(std::string_view path) const;
 
 private:

@@ -17,11 +17,11 @@ struct Answer {
     const Language* language = nullptr;  ///< Null for a story.
 };
 
-/// What every check of a class runs under.
+/// Settings that apply to every check while a class is graded.
 struct Conditions {
     /// Chooses the seeds for stories.
     std::uint64_t seed = 1;
-    /// For one check, in real time.
+    /// The wall-clock limit for one check.
     std::chrono::seconds time_limit{60};
     /// Called while a check runs. It may throw to end the check.
     std::function<void()> attend = [] {};

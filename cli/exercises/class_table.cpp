@@ -10,7 +10,7 @@ namespace redeliver::cli::exercises {
 
 namespace {
 
-/// A column of the table, as one student has it.
+/// One student's score in one column of the table.
 struct Score {
     std::string heading;
     std::uint64_t points = 0;

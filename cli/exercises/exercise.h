@@ -12,7 +12,8 @@
 
 namespace redeliver::scenarios {
 
-/// The files of scenarios/exercises/: exercises by their names, and code by its whole file name.
+/// The embedded files of scenarios/exercises/. An exercise is named without its `.json`, and a code
+/// file keeps its extension.
 std::span<const EmbeddedFile> embedded_exercises();
 
 }  // namespace redeliver::scenarios
@@ -25,7 +26,7 @@ struct Part {
     std::string name = {};
     std::uint64_t points = 0;
     std::string text = {};
-    /// Students do not see them. story_check.cpp and worker_check.cpp read them.
+    /// The checks are hidden from students. story_check.cpp and worker_check.cpp interpret them.
     std::vector<scenarios::json::Value> checks = {};
 };
 
@@ -52,15 +53,15 @@ struct Language {
     std::string_view interpreter;
 };
 
-/// The first is the default.
+/// The languages in which students can write a worker. The first is the default.
 std::span<const Language> languages();
 
-/// In the order of the lessons.
+/// All built-in exercises, in the order of the lessons.
 const std::vector<Exercise>& all_exercises();
 /// Null if there is no such exercise.
 const Exercise* find_exercise(std::string_view name);
 
-/// A starter or a client: `lab.py`, `client.mjs`.
+/// Returns the embedded source of a starter or a client library, such as `lab.py` or `client.mjs`.
 std::string_view code_file(std::string_view name);
 
 /// Copies the members of `changes` into `object`. Objects are merged, and other values replaced.

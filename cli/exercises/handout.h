@@ -10,12 +10,12 @@ namespace redeliver::cli::exercises {
 /// The broken files that a student can start from: one story, or a worker in each language.
 std::vector<Answer> starters_of(const Exercise& exercise);
 
-/// `lab.md`
+/// The file name of the task sheet, such as `lab.md`.
 std::string sheet_file(const Exercise& exercise);
 /// The task sheet in Markdown, for the student who gets this starter.
 std::string task_sheet(const Exercise& exercise, const Answer& starter);
 
-/// `client.py`
+/// The file name of the client library, such as `client.py`.
 std::string client_file(const Language& language);
 
 /// The paragraphs of the task, and one about the steps that an answer must keep.

@@ -10,9 +10,9 @@ namespace redeliver::cli::exercises {
 /// What one student earned in one exercise.
 struct Marks {
     const Exercise* exercise = nullptr;
-    std::vector<std::uint64_t> points = {};  ///< For each part.
+    std::vector<std::uint64_t> points = {};  ///< The points earned for each part.
     std::vector<std::string> reasons = {};   ///< Why points were lost.
-    std::vector<std::string> notes = {};     ///< These cost no points.
+    std::vector<std::string> notes = {};     ///< Remarks that cost no points.
 
     std::uint64_t total() const;
 };

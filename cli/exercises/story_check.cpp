@@ -19,10 +19,11 @@ using scenarios::json::Value;
 
 namespace {
 
-/// The seeds of a class begin at a multiple of this, far from those that `run` tries by default.
+/// Grading starts at --seed times this number, far from the seeds that `run` tries by default.
 constexpr std::uint64_t seeds_for_a_class = 1'000'000;
 
-/// The starter's system with the student's settings, and nothing else of either story.
+/// Returns the starter's story with the student's settings copied in. Only its name, description
+/// and system are kept, because the check supplies the workload, faults and promises.
 Value system_with(const Exercise& exercise, const Answer& answer) {
     const Value written = scenarios::json::parse(answer.text, answer.file);
     Value story = *exercise.story;
@@ -49,7 +50,7 @@ scenarios::Scenario scenario_of(const Value& story, const Answer& answer) {
     try {
         return scenarios::read_scenario(scenarios::json::print(story), answer.file);
     } catch (const scenarios::BadInput& error) {
-        // Its line is one of our story, which the student does not have.
+        // Drop the line number: it refers to the merged story, which the student never sees.
         throw scenarios::BadInput({.file = answer.file, .pointer = error.place().pointer},
                                   error.message());
     }
@@ -64,7 +65,7 @@ Failure failure_of(const scenarios::StoryResult& result) {
         if (promise.held == 0) return fmt::format("{} was never tested", promise.name);
     }
     for (const scenarios::SurpriseReport& surprise : result.surprises) {
-        // That is a remark about the check, and no mistake in the answer.
+        // Seeds that behave too much alike are a weakness of the check, not of the answer.
         if (surprise.what == scenarios::Surprise::too_few_behaviours) continue;
         if (surprise.what == scenarios::Surprise::path_unreached)
             return fmt::format("no trial reached {}, so this part was not tested", surprise.name);
@@ -73,7 +74,8 @@ Failure failure_of(const scenarios::StoryResult& result) {
     return {};
 }
 
-/// An answer must not pass by leaving out the work in which a fault or another message can come.
+/// Fails if the answer has removed a required step. A student must not pass by deleting the step
+/// during which a fault or a race can occur.
 Failure missing_step(const scenarios::Scenario& scenario, const Value& needed) {
     const std::vector<scenarios::HandlerStep> steps = system_of(scenario).handler_steps();
     for (const Value& step : needed.children)
@@ -146,7 +148,7 @@ Failure check_story(const Exercise& exercise, const Value& check, const Answer& 
         run_story(scenario, {.first_seed = conditions.seed * seeds_for_a_class,
                              .seeds = scenario.seeds,
                              .attend = attend});
-    conditions.attend();  // run_story does not pass on what it throws.
+    conditions.attend();  // Rethrow an interruption, which run_story() swallows.
 
     if (result.seeds < scenario.seeds) return too_slow;
     coverage.add(scenario, result.coverage);

@@ -8,7 +8,7 @@
 
 namespace redeliver::cli::exercises {
 
-/// What all checks of one answer have reached together.
+/// The coverage of one answer, summed over all of its checks.
 struct AnswerCoverage {
     scenarios::Coverage sum = {};
     std::vector<std::string> notes = {};

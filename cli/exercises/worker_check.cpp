@@ -97,13 +97,14 @@ std::string test_command(const WorkerCheck& check, const Answer& answer,
     if (check.poison) command += " --poison " + shell_word(*check.poison);
     command += " --first --accept accept.txt";
     for (const std::string& fault : check.faults) command += " --only " + fault;
-    // Only Kafka has this fault, so only baseline trials run.
+    // To run only baseline trials, select a fault that exists only for Kafka. Exercises use Redis.
     if (check.faults.empty()) command += " --only killed-late";
     return fmt::format("{} -- {} {} '{{name}}'", command, answer.language->interpreter,
                        answer.file);
 }
 
-/// The cause in the message of a refused test, without advice on options that students cannot set.
+/// Extracts the cause from the error message of a test that could not run. The advice after it is
+/// dropped, because it names options that students cannot set.
 std::string refusal_in(std::string_view errors) {
     constexpr std::string_view prefix = "redeliver: ";
     if (const std::size_t at = errors.find(prefix); at != std::string_view::npos)
@@ -121,7 +122,8 @@ Failure failure_in_report(const Value& report, const WorkerCheck& check) {
         if (gap.find("prevents_pass")->text != "true") continue;
         if (gap.find("text")->text != tester::no_injection_point)
             return "not tested: " + gap.find("text")->text;
-        // That gap comes alone, and a check without faults wants only the baseline.
+        // "No injection point" is only reported when nothing else prevents a pass. It is expected
+        // in a check without faults, which needs only the baseline.
         if (check.faults.empty()) return {};
         return "no fault could be injected, so this part was not tested";
     }

@@ -1,4 +1,5 @@
-// Debian has fmt as a shared library alone. This is what a static one would hold of it.
+// Debian ships fmt only as a shared library. This file compiles the parts of fmt that a static
+// build needs.
 #include <fmt/format-inl.h>
 
 FMT_BEGIN_NAMESPACE
