@@ -54,14 +54,16 @@ std::string included_story(const std::string& name) {
 }
 
 Json error_json(const std::string& message, const scenarios::Place& place = {}) {
-    // The lines of a setting are not those of the story.
+    // Return a line number only for an error in the story file. The editor cannot point to an error
+    // elsewhere, such as in a setting.
     const bool is_in_story = place.file == story_file;
     return {{"message", is_in_story || place.file.empty() ? message : text(place) + ": " + message},
             {"line", is_in_story ? place.line : 0},
             {"pointer", is_in_story ? place.pointer : ""}};
 }
 
-/// A story with a mistake still has its JSON, so that the page can show the lists of steps.
+/// Validates a story. The result has the parsed JSON even if the story is invalid, so that the page
+/// can still show its steps.
 Json check(const std::string& text) {
     Json result{{"json", print(scenarios::json::parse(text, story_file))}};
     try {

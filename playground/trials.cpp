@@ -34,7 +34,8 @@ Json choice_json(const TrialChoice& choice) {
     return {{"seed", std::to_string(choice.seed)}, {"set", choice.settings}};
 }
 
-/// `first_violation` gives the trial for a promise that is broken.
+/// Lists the counts of each promise. For a violated promise, `first_violation` returns the trial to
+/// replay.
 template <class Counts, class FirstViolation>
 Json promises_json(const Scenario& story, const std::vector<Counts>& promises,
                    const FirstViolation& first_violation) {
@@ -77,7 +78,7 @@ Trial run_trial(scenarios::TrialRunner& runner, Scenario story, const TrialChoic
 }
 
 Json violation_json(const reports::TracePromise& promise) {
-    // The last sentence repeats the evidence.
+    // Leave out the last sentence, which only repeats the evidence.
     Json why = Json::list();
     for (std::size_t at = 0; at + 1 < promise.why.size(); ++at) why.add(promise.why[at].text);
     return {{"name", promise.name},
@@ -197,7 +198,8 @@ Json prove(const Scenario& story, std::vector<scenarios::FaultVariant> kinds,
 Json crash_trial(const Scenario& story, const std::string& path, std::string_view side) {
     const scenarios::BaseTrial base(story, 1);
     for (const auto& [message, positions] : base.recording().positions) {
-        // A pinned fault counts all steps of the handler that have the same words.
+        // A pinned fault's `occurrence` counts all steps of the handler that have the same text, so
+        // count them the same way here.
         std::map<std::string, std::uint32_t> occurrences;
         for (const auto& position : positions) {
             const model::HandlerLine& line = *position.line;

@@ -26,16 +26,18 @@ struct TrialChoice {
     std::vector<std::string> settings = {};
 };
 
-/// The TrialChoice whose only fault is a crash `before` or `after` the step with this path, for the
-/// first message that gets there. Throws BadInput if none does.
+/// Returns, as JSON, the TrialChoice whose only fault is a crash `before` or `after` the step at
+/// `path`. The crash fires for the first message that reaches the step. Throws BadInput if none
+/// does.
 reports::Json crash_trial(const scenarios::Scenario& story, const std::string& path,
                           std::string_view side);
 
-/// The fingerprint of the trial, the command that prints it too, the places of its faults, and the
-/// promises that it breaks.
+/// Runs one trial. Returns its fingerprint, the CLI command that replays it, where its faults
+/// fired, and the promises that it violates.
 reports::Json replay(const scenarios::Scenario& story, const TrialChoice& choice);
 
-/// The page of the trial. With a promise that it breaks, the trial is shrunk and gets fixes.
+/// Returns the HTML report of a trial. If the trial violates `promise`, it is shrunk first, and the
+/// result includes suggested fixes.
 reports::Json explain(const scenarios::Scenario& story, const TrialChoice& choice,
                       const std::optional<std::string>& promise, bool gives_hints,
                       const Progress& progress);

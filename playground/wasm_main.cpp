@@ -1,5 +1,5 @@
-// The functions that the WebAssembly module exports and imports. page/worker.js is their other
-// side.
+// The functions that the WebAssembly module exports and imports. page/worker.js is the JavaScript
+// side of this interface.
 
 #include <cstddef>
 #include <string>
