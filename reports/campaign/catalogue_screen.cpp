@@ -26,14 +26,16 @@ struct HeadlineRow {
 std::vector<HeadlineRow> headline_rows(const scenarios::Scenario& story) {
     return {{"Each accepted run gets one reply, or fails", {"exactly_one_reply"}},
             {"No accepted run is lost", {"no_run_lost"}},
-            // A crash can interrupt the delivery at the threshold, and the next one then counts.
+            // The row says "from delivery N on" because a crash can interrupt delivery N. The
+            // message is then dead-lettered at the next delivery.
             {fmt::format("Poison is dead-lettered from delivery {} on",
                          system_of(story).thresholds(story).deliveries),
              {"poison_is_isolated", "poison_work_is_bounded"}},
             {"Ordering breaks in a consumer group", {"replies_keep_session_order"}}};
 }
 
-/// `held 50/50`, or `FAIL: broke 3/50`. Of several promises, the worst counts.
+/// Formats a cell such as `held 50/50` or `FAIL: broke 3/50`. A row with several promises shows the
+/// worst result.
 template <class Counts>
 Cell headline_cell(const scenarios::Scenario& story, const HeadlineRow& row,
                    const std::vector<Counts>& promises, std::uint64_t trials) {

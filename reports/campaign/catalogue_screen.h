@@ -8,7 +8,7 @@
 #include "explore/search/exploration.h"
 #include "reports/text/look.h"
 
-/// A run of all included stories, on one screen of 80 columns and 24 lines.
+/// Formats the summary of running all built-in stories, to fit a screen of 80 columns and 24 lines.
 namespace redeliver::reports {
 
 std::string systems_heading(const Look& look);
@@ -19,8 +19,8 @@ std::string system_line(std::string_view system, std::span<const scenarios::Stor
 /// The story whose promises a new user should see first.
 inline constexpr std::string_view headline_story = "four-promises";
 
-/// Its four promises, with their results in its own seeds and under a crash at every step. Then the
-/// commands to try next.
+/// Formats the four promises of the headline story, with their results for the story's own seeds
+/// and for a crash at every step. The commands to try next follow.
 std::string headline_promises(const scenarios::Scenario& story, const scenarios::StoryResult& seeds,
                               const scenarios::Exploration& crashes, const Look& look);
 

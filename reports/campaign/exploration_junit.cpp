@@ -12,8 +12,8 @@ namespace redeliver::reports {
 
 namespace {
 
-/// A case that fails if the judgement has a problem with this promise. Without a promise, it is
-/// about the search.
+/// Returns a JUnit test case that fails if the exploration found a problem with `promise`. With an
+/// empty `promise`, the test case covers the problems of the search itself.
 JunitCase explored_case(const ExploredStory& story, std::string name, std::string_view promise) {
     JunitCase test{.name = std::move(name)};
     for (const ExplorationJudgement::Problem& problem : story.explored.judgement.problems) {
@@ -57,7 +57,8 @@ JunitSuite explored_suite(const ExploredStory& story) {
             promise.expected == scenarios::Expected::holds ? "holds" : "breaks";
         JunitCase test =
             explored_case(story, fmt::format("{} {}", promise.name, verb), promise.name);
-        // A default promise need not be tested, but then it has not passed either.
+        // A promise that the story requires only by default may go untested without an error. Mark
+        // it as skipped, not as passed.
         if (test.outcome == JunitCase::Outcome::passed && promise.held + promise.violated == 0) {
             test.outcome = JunitCase::Outcome::skipped;
             test.message = "no trial tested it";

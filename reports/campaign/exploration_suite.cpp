@@ -30,7 +30,8 @@ RunTotals totals_of(std::span<const ExploredStory> suite) {
     return totals;
 }
 
-/// What the outcome rests on: the judgement, what was tried, and the notes.
+/// Returns the lines that justify the outcome: the verdict, the promises that held, what was tried,
+/// and the notes.
 std::vector<std::string> grounds_of(const Explored& explored) {
     std::vector<std::string> grounds = explored.judgement.sentences;
     if (const std::string held = held_promises(explored); !held.empty())
@@ -64,7 +65,8 @@ std::string suite_row(std::string_view name, std::size_t name_width, const Explo
                       const Look& look) {
     std::string text =
         fmt::format("{:{}}  {}\n", name, name_width, outcome_word(explored.judgement, look));
-    // Any other outcome gets a block of its own below the rows.
+    // Print no details here for a failed or inconclusive story. It gets a block of its own below
+    // the rows.
     if (explored.judgement.outcome != Conclusion::as_expected) return text;
     constexpr std::size_t indent = 6;
     const std::string margin(indent, ' ');

@@ -10,12 +10,12 @@
 /// The reports of `explore` for several stories together.
 namespace redeliver::reports {
 
-/// It refers to the results of one story.
+/// One explored story of a suite. It holds references to the results, which must outlive it.
 struct ExploredStory {
     std::string name;  ///< Unique in the suite. The story's own reports are in this subfolder.
     const Explored& explored;
     const std::vector<ReplayableBreach>& breaches;
-    std::string command;  ///< Explores this story alone.
+    std::string command;  ///< The command that explores this story alone.
 };
 
 scenarios::Conclusion worst_outcome(std::span<const ExploredStory> suite);
@@ -26,13 +26,14 @@ std::string suite_row(std::string_view name, std::size_t name_width, const Explo
 /// `3 stories, 1,204 trials, 1 FAIL in 0.4 s, fingerprint 0123456789abcdef`.
 std::string explorations_total(std::span<const ExploredStory> suite, const Look& look);
 
-/// The outcome, and the document of each story.
+/// Returns a JSON document with the worst outcome and the report of each story.
 std::string explorations_document(std::span<const ExploredStory> suite);
 /// A row for each story, with a link to its own page.
 std::string explorations_page(std::span<const ExploredStory> suite, std::string_view command);
 
-/// A test suite for each story, with a case for each of its promises and one for the search. What
-/// was not shown is an error, so the file is red whenever `explore` does not exit with 0.
+/// Returns JUnit XML: a test suite for each story, with a test case for each of its promises and
+/// one for the search. An inconclusive result counts as an error, so CI shows a failure whenever
+/// `explore` does not exit with 0.
 std::string explorations_junit(std::span<const ExploredStory> suite);
 
 }  // namespace redeliver::reports

@@ -39,7 +39,8 @@ std::string breaches_text(const std::vector<ReplayableBreach>& breaches, const L
     return text.empty() ? text : text + "\n";
 }
 
-/// Says that the author's promises held, if only those broke that the system has added.
+/// Returns a sentence saying that the story's own promises held, if the only violated promises are
+/// implicit ones that the system adds.
 std::optional<std::string> own_promises_sentence(const Explored& explored) {
     std::vector<std::string_view> own;
     bool has_implied_broken = false;

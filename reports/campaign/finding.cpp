@@ -39,7 +39,7 @@ std::string expectation_of(const SurpriseReport& surprise) {
     return surprise.name;
 }
 
-/// How the trial came to break the promise that a surprise is about.
+/// Returns the sentences that explain how the trial violated the promise named in `surprise`.
 std::vector<Sentence> reasons(const SurpriseReport& surprise, const Trial* trial) {
     if (trial == nullptr || trial->result.recording == nullptr) return {};
     const auto broken =
@@ -96,7 +96,8 @@ Rendered render(const explore::Diagnosis& diagnosis, const scenarios::Scenario& 
     finding.commands.push_back({finding.seed ? "same seed" : "one seed", replays.by_seed});
     if (replays.explanation) finding.commands.push_back({"explain", *replays.explanation});
     if (explained != nullptr) {
-        // The smaller trial may break the promise with another message; the text fits its page.
+        // Describe the shrunk trial, so that the text matches its page. It may violate the promise
+        // with a different message than the original trial.
         const Trial smaller = trial_of(*explained);
         finding.objections.front().sentence = sentence(first, result, &smaller);
         add_explanation(*explained, finding);

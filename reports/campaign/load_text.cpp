@@ -12,7 +12,7 @@ namespace redeliver::reports {
 
 namespace {
 
-/// So many messages in this time are so many in a second, with two digits that count: `40`, `0.29`.
+/// Formats a rate in messages per second, with two significant digits: `40`, `0.29`.
 std::string a_second(std::uint64_t messages, sim::Duration time) {
     const double seconds = std::max(std::chrono::duration<double>(time).count(), 1e-6);
     const double rate = static_cast<double>(std::max<std::uint64_t>(messages, 1)) / seconds;
@@ -34,7 +34,7 @@ std::string load_advice(const scenarios::Load& load) {
 }
 
 std::optional<std::string> republisher_text(const scenarios::Scenario& story) {
-    constexpr std::uint32_t one_percent = 10;  // Less than that hides nothing.
+    constexpr std::uint32_t one_percent = 10;  // In per mille. Less is not worth a warning.
     const std::uint32_t longer = republished_while_worked_on(story);
     if (longer < one_percent) return {};
     return fmt::format(

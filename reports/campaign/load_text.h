@@ -8,14 +8,15 @@
 
 namespace redeliver::reports {
 
-/// `your workers manage 0.29 a second, 40 arrive`
+/// Compares throughput with the arrival rate: `your workers manage 0.29 a second, 40 arrive`.
 std::string load_text(const scenarios::Load& load);
 
-/// `to keep up they have to deal with 550 messages at a time, not 4 (worker.concurrency)`
+/// Says how much concurrency the load needs: `to keep up they have to deal with 550 messages at a
+/// time, not 4 (worker.concurrency)`.
 std::string load_advice(const scenarios::Load& load);
 
-/// `the republisher publishes again what has no answer after 30s, and 12 % of the work takes
-/// longer: …`; nothing where that is about next to none.
+/// Returns a warning if the republisher republishes messages that are still being processed, so
+/// that their work is done twice. Returns nullopt if that affects less than 1% of the messages.
 std::optional<std::string> republisher_text(const scenarios::Scenario& story);
 
 }  // namespace redeliver::reports

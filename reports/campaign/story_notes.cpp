@@ -29,7 +29,9 @@ void add_list(std::vector<std::string>& notes, std::string_view label,
         notes.push_back(fmt::format("{}: {}", label, scenarios::json::joined(words, ", ")));
 }
 
-/// A story can be as expected only because it does not list the promise that it breaks.
+/// Whether the trials lost no message, answered none twice, and violated no promise that a
+/// correct system must keep. as_expected() is not enough, because a story may violate a promise
+/// that it does not list.
 bool is_safe(const StoryResult& result) {
     return result.as_expected() && result.outcomes.lost == 0 &&
            result.outcomes.answered_twice == 0 &&
@@ -50,7 +52,8 @@ std::vector<std::string> fired_faults(const StoryResult& result) {
     return faults;
 }
 
-/// `excused, because a server lost the message: no_run_lost 2`, with a line for each reason.
+/// Adds a note for each reason that excused a promise, such as `excused, because a server lost the
+/// message: no_run_lost 2`.
 void add_excuses(std::vector<std::string>& notes, const Scenario& story,
                  const StoryResult& result) {
     const bool excuses_losses = story.expect.excuse == properties::Terms::Excuse::forgotten;

@@ -12,43 +12,46 @@
 #include "explore/sweep/wish.h"
 #include "reports/text/look.h"
 
-/// What came of a sweep: as a table, for spreadsheets and programs, and as a picture.
+/// Renders the result of a sweep as a terminal table, as CSV and JSON, and as SVG.
 namespace redeliver::reports {
 
 struct Swept {
     const scenarios::Grid& grid;
-    scenarios::Seeds seeds;  ///< Of each combination.
-    /// Of each combination; one without seeds was never tried.
+    scenarios::Seeds seeds;  ///< The seeds that each combination runs.
+    /// One measurement for each combination. `seeds` is 0 in those that were never run.
     std::vector<scenarios::Measurement> table;
-    /// Combinations to whose workers too much comes; not all of them were tried.
+    /// The combinations in which messages arrive faster than the workers finish them, by grid
+    /// index. Some of them may have been skipped.
     std::map<std::size_t, scenarios::Overload> overloads = {};
-    /// Nothing when nothing was wanted.
+    /// The --want conditions, and the recommendation for them. Both are empty without --want.
     std::vector<scenarios::Wish> wishes = {};
     std::optional<scenarios::Recommendation> choice = {};
-    /// `redeliver`, and how it is told of the story: `typical.json --set worker.count=4`.
+    /// For printing commands: the program's name, and the arguments that select the story, such as
+    /// `typical.json --set worker.count=4`.
     std::string program;
     std::string story;
-    /// The totals that get a column, divided by the messages.
+    /// The totals to show in extra columns, each divided by the number of messages.
     std::vector<std::string> per_message = {};
     bool shows_partitions = false;
 };
 
-/// What there is to do, before it is done: `typical: 15 combinations × 3 seeds = 45 trials of …`,
-/// and a line for each load that is too much, whatever else differs.
+/// The text printed before the sweep starts: `typical: 15 combinations × 3 seeds = 45 trials of …`.
+/// A warning follows for each overload. Combinations with the same load share one warning.
 std::string sweep_plan(const scenarios::Grid& grid, const scenarios::Seeds& seeds,
                        const std::map<std::size_t, scenarios::Overload>& overloads,
                        const Look& look);
 
-/// `worker.count=1: your workers manage 0.07 a second, 40 arrive; …`
+/// Describes an overloaded combination: `worker.count=1: your workers manage 0.07 a second, 40
+/// arrive; …`
 std::string overload_text(const scenarios::Grid& grid, std::size_t combination,
                           const scenarios::Overload& overload);
 
 std::string sweep_text(const Swept& swept, const Look& look);
 std::string sweep_csv(const Swept& swept);
-/// A row for each bucket of the lag of each combination.
+/// The lag over time as CSV, with one row for each time bucket of each combination.
 std::string lag_csv(const Swept& swept);
 std::string sweep_document(const Swept& swept);
-/// SVG: what is worked on twice against how soon a crash is recovered from.
+/// An SVG chart of the share of messages processed twice against the time to recover from a crash.
 std::string sweep_picture(const Swept& swept);
 
 /// Whether a measure counts something that many systems never have. It is shown only if it occurs.
@@ -56,18 +59,21 @@ inline bool is_occasional(scenarios::Measure measure) {
     return measure >= scenarios::Measure::dead_letters;
 }
 
-/// The names of the varied settings, as short as they can be told apart.
+/// The names of the varied settings, shortened to their last key where that is unambiguous.
 std::vector<std::string> short_names(const std::vector<scenarios::Axis>& axes);
 
-/// Settings of which no value made any difference, whatever the others were.
+/// The varied settings whose values all gave the same trials, for every value of the other
+/// settings.
 std::vector<std::string> without_effect(const Swept& swept);
 
-/// `2m30s`, `never`, `-` where nothing showed it, `1,204`.
+/// Formats a measured value: `2m30s`, `1,204` or `never`. Gives `-` if no trial measured it, and
+/// `?` if the trials were cut short.
 std::string reading_text(const scenarios::Reading& reading, scenarios::MeasureInfo::Unit unit);
-/// Bad is what no system should do. What is merely slow is for its owner to say.
+/// Returns Tone::bad for results that no system should have, such as lost or duplicated messages. A
+/// slow result stays plain, because only the user knows what is too slow.
 Tone reading_tone(const scenarios::Reading& reading, scenarios::Measure measure);
 
-/// What is said of the choice, each a paragraph under a label; commands stand alone.
+/// One labelled paragraph of a sweep's recommendation. A command has no label and is not wrapped.
 struct ChoiceLine {
     std::string label;
     std::string text;

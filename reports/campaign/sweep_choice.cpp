@@ -1,4 +1,4 @@
-// What to set, and why nothing else: the answer to what was wanted of a sweep.
+// Describes the result of `sweep --want`: which values to use, or why none meet the conditions.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -57,7 +57,7 @@ std::string found_text(const Reading& reading, const scenarios::MeasureInfo& inf
     return "it is " + reading_text(reading, info.unit);
 }
 
-/// `wait_p99<2m is missed: it is 3m20s`
+/// Says which promise or conditions a measurement fails: `wait_p99<2m is missed: it is 3m20s`.
 std::string missed(const Swept& swept, const Measurement& measured) {
     std::string text;
     if (const auto promise = measured.first_broken(to_hold(swept.grid.story())))
@@ -86,7 +86,7 @@ std::string checks_of(const Candidate& candidate) {
     return text;
 }
 
-/// More kinds than these are only counted.
+/// At most this many kinds of fault are listed by name. The rest are only counted.
 constexpr std::size_t few_kinds = 4;
 
 std::string kinds_text(const std::vector<scenarios::FaultVariant>& kinds) {
@@ -142,7 +142,8 @@ void add_command(std::vector<ChoiceLine>& lines, const Swept& swept, const Candi
     }
     settings.insert(settings.end(), candidate.singles.settings.begin(),
                     candidate.singles.settings.end());
-    // `explore` knows only the promises, so it would pass.
+    // If a fault only violates a --want condition, suggest `replay`. `explore` checks promises
+    // only, so it would pass.
     if (const scenarios::SingleFaults& singles = candidate.singles; !singles.broken_promise) {
         lines.push_back({"",
                          fmt::format("{} replay {} --seed {}{}{}", swept.program, swept.story,

@@ -12,7 +12,8 @@ namespace {
 using scenarios::MeasureInfo;
 using scenarios::Reading;
 
-/// Seconds, with as many digits as it takes; a spreadsheet calculates with them.
+/// Formats a time as a plain number of seconds without trailing zeros, so that a spreadsheet can
+/// calculate with it.
 std::string seconds_text(std::int64_t microseconds) {
     std::string text = fmt::format("{}.{:06}", microseconds / 1'000'000, microseconds % 1'000'000);
     text.resize(text.find_last_not_of('0') + 1);
@@ -36,7 +37,8 @@ std::string sweep_csv(const Swept& swept) {
     for (const MeasureInfo& info : scenarios::measures())
         heading.push_back(std::string(info.name) +
                           (info.unit == MeasureInfo::Unit::time ? "_s" : ""));
-    // The occasional measures come last, so that released columns keep their positions.
+    // Insert the per-message columns before the occasional measures, so that the columns of earlier
+    // releases keep their positions.
     const auto occasional = std::ranges::count_if(
         scenarios::measures(), [](const MeasureInfo& info) { return is_occasional(info.measure); });
     for (const std::string& total : swept.per_message)

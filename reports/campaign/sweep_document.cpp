@@ -10,7 +10,8 @@ using scenarios::Candidate;
 using scenarios::MeasureInfo;
 using scenarios::Reading;
 
-/// `null` is a wait for ever; what nothing showed, or a trial that was cut short, is not there.
+/// Adds one measure to a JSON row. `null` means "never", an endless wait. The key is omitted if no
+/// trial measured the value, or if the trials were cut short.
 void add_reading(Json& object, const scenarios::Measurement& measured, const MeasureInfo& info) {
     const Reading reading = reading_of(measured, info.measure);
     if (reading.is == Reading::Is::unseen || reading.is == Reading::Is::cut) return;

@@ -21,7 +21,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// The shortest round time of which eight cover `span`.
+/// The shortest round tick interval that covers `span` in at most eight ticks.
 sim::Duration round_tick(sim::Duration span) {
     constexpr auto ticks = std::to_array<sim::Duration>(
         {1ms, 2ms, 5ms,  10ms, 20ms, 50ms,  100ms, 200ms, 500ms, 1s, 2s, 5s, 10s,
@@ -38,7 +38,8 @@ std::uint64_t lag_in_slice(const properties::LagCurve& curve, const LagPlot& plo
     return curve.peak_between(plot.end * slice / count, plot.end * (slice + 1) / count);
 }
 
-/// Ranks the curves by their area, and keeps both extremes and even steps between them.
+/// Picks the curves to plot if there are too many. Ranks them by area, and keeps the smallest, the
+/// largest and evenly spaced ones in between.
 std::vector<std::size_t> sample_of_curves(const Swept& swept, const LagPlot& plot) {
     constexpr std::int64_t slices = properties::LagCurve::most_buckets;
     std::vector<std::pair<std::uint64_t, std::size_t>> ranked;
@@ -67,7 +68,7 @@ void fit_scale(const Swept& swept, LagPlot& plot) {
     plot.end = plot.tick * ((longest + plot.tick - 1us) / plot.tick);
 }
 
-/// From the lowest lag above 0 to the highest.
+/// The characters of a sparkline, from the lowest nonzero lag to the highest.
 std::array<std::string_view, 8> lag_levels(Charset charset) {
     if (charset == Charset::utf8) return {"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
     return {"_", ".", ":", "-", "=", "+", "*", "#"};
@@ -90,7 +91,7 @@ std::string sparkline(const scenarios::Measurement& measured, const properties::
     return line;
 }
 
-/// What is left of a line for the curve, beside the values, the peak and the drain time.
+/// The columns left for the sparkline after the setting values, the peak and the drain time.
 std::size_t sparkline_width(const Swept& swept, const LagPlot& plot, const Look& look) {
     constexpr std::size_t gap = 2;
     constexpr std::size_t of_drain_time = 7;

@@ -12,20 +12,22 @@ namespace redeliver::reports {
 
 /// The curves that a plot shows, and their common scale.
 struct LagPlot {
-    /// In the order of the table. Of more than eight, a sample from the least lag to the most.
+    /// The grid indexes of the plotted combinations, in table order. If there are more than eight,
+    /// this is a sample that ranges from the least lag to the most.
     std::vector<std::size_t> combinations;
-    std::size_t measured = 0;  ///< The combinations that have a curve.
+    std::size_t measured = 0;  ///< How many combinations were measured, plotted or not.
     std::uint64_t peak = 0;
-    sim::Duration tick{};  ///< A round time that divides `end`.
+    sim::Duration tick{};  ///< The spacing of the time axis: a round time that divides `end`.
     sim::Duration end{};
 
-    /// A lag of a few messages has no shape that is worth the room.
+    /// A lag that peaks at a few messages is not worth a plot.
     bool is_worth_showing() const { return peak >= 10; }
     bool shows_all() const { return combinations.size() == measured; }
 };
 LagPlot lag_plot(const Swept& swept);
 
-/// What the curves are: `highest of 5 seeds`, `8 of 42 combinations, 1 seed`.
+/// The caption that says which data the plot shows: `highest of 5 seeds`, or `8 of 42 combinations,
+/// 1 seed`.
 std::string lag_source(const Swept& swept, const LagPlot& plot);
 
 /// A label of the time axis, in the unit of the ticks: `90s`, `10m`.

@@ -16,14 +16,14 @@ namespace redeliver::reports {
 
 namespace {
 
-/// The least of 1, 2, 5, 10, 20, … of which five reach the peak.
+/// The step of the lag axis: the smallest of 1, 2, 5, 10, 20, … that reaches `peak` in five steps.
 std::uint64_t round_lag_step(std::uint64_t peak) {
     for (std::uint64_t unit = 1;; unit *= 10)
         for (const std::uint64_t digit : {1U, 2U, 5U})
             if (5 * digit * unit >= peak) return digit * unit;
 }
 
-/// As much of a text as fits into a width of the picture.
+/// Truncates `text` to fit into `room` SVG units.
 std::string fitted_to_picture(const std::string& text, double room) {
     std::size_t columns = std::min(display_width(text), static_cast<std::size_t>(room));
     while (columns > 1 && svg::width_of(fitted(text, columns, Charset::utf8)) > room) --columns;
@@ -85,7 +85,7 @@ private:
         return text + svg::svg_text({(x_start_ + x_end) / 2, y_zero + 52}, "simulated time");
     }
 
-    /// The first is the heading of the legend.
+    /// The labels of the legend: its heading first, then the setting values of each curve.
     std::vector<std::string> labels() const {
         const std::vector<scenarios::Axis>& axes = swept_.grid.axes();
         std::vector<std::string> all = {fmt::format("{}", fmt::join(short_names(axes), ", "))};

@@ -1,5 +1,5 @@
-// The price of a setting as a curve: what is worked on twice against how soon a crash is recovered
-// from.
+// Draws the trade-off of a setting as SVG: the share of messages processed twice against the time
+// to recover from a crash.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -38,7 +38,7 @@ constexpr double top = 104;
 constexpr double bottom = 366;
 constexpr std::size_t most_curves = 6;
 
-/// What a text takes, roughly: enough to keep texts apart.
+/// The approximate bounding box of a text, used to keep labels from overlapping.
 struct Box {
     double left, top, right, bottom;
     bool overlaps(const Box& other) const {
@@ -54,8 +54,8 @@ Box box_of(Spot middle, std::string_view text) {
     return {middle.x - half, middle.y - 0.9 * letters, middle.x + half, middle.y + 0.3 * letters};
 }
 
-/// The least of 1, 1.2, 1.6, 2, 4, 6, 8, 10, 12, … that is no less than this: a quarter of it is
-/// round too.
+/// Rounds up to the next of 1, 1.2, 1.6, 2, 4, 6, 8, 10, 12, …. A quarter of each is round too,
+/// which suits an axis with four steps.
 double round_up(double value) {
     const double unit = std::pow(10, std::floor(std::log10(value)));
     for (const double digit : {1.0, 1.2, 1.6, 2.0, 4.0, 6.0, 8.0})
@@ -65,7 +65,7 @@ double round_up(double value) {
 
 /// One line of the picture: combinations that differ in one setting only.
 struct Curve {
-    std::string value;  ///< Of the other setting.
+    std::string value;  ///< The value of the second setting, shown in the legend.
     std::vector<std::size_t> combinations;
 };
 
@@ -82,13 +82,14 @@ public:
         svg += source() + heights() + widths() + legend();
         for (std::size_t curve = 0; curve < curves_.size(); ++curve) svg += line_of(curve);
         for (std::size_t curve = 0; curve < curves_.size(); ++curve) svg += points_of(curve);
-        if (shows_recovery_)  // Otherwise the axis below says which value it is.
+        if (shows_recovery_)  // Otherwise the x axis already shows each point's value.
             for (std::size_t curve = 0; curve < curves_.size(); ++curve) svg += labels_of(curve);
         return svg + "</svg>\n";
     }
 
 private:
-    /// The curve is of the setting with most values, durations first; lines are of the next one.
+    /// Chooses the setting that varies along each curve (`along_`): the one with the most values,
+    /// preferring durations. The first other varied setting (`across_`) gets one curve per value.
     void choose_axes() {
         const std::vector<Axis>& axes = swept_.grid.axes();
         const auto rank = [&](std::size_t axis) {
@@ -100,7 +101,8 @@ private:
             if (rank(axis) > rank(along_)) along_ = axis;
         for (std::size_t axis = axes.size(); axis-- > 0;)
             if (axis != along_ && axes[axis].values.size() > 1) across_ = axis;
-        // What neither shows stays as in the combination that harms the fewest messages.
+        // Hold the remaining settings at their values in the combination that loses or duplicates
+        // the fewest messages.
         std::optional<std::uint64_t> least;
         for (std::size_t at = 0; at < swept_.table.size(); ++at) {
             const Measurement& each = swept_.table[at];
@@ -111,7 +113,8 @@ private:
         }
     }
 
-    /// As many as the legend has room for, from the first value to the last.
+    /// Makes one curve for each value of `across_`. If the legend has no room for all, picks evenly
+    /// spaced values, including the first and the last.
     void make_curves() {
         const std::vector<Axis>& axes = swept_.grid.axes();
         const std::size_t values = across_ ? axes[*across_].values.size() : 1;
@@ -139,7 +142,7 @@ private:
         return true;
     }
 
-    /// Of the messages, in percent.
+    /// The percentage of messages that were processed twice in combination `at`.
     double redone(std::size_t at) const {
         const properties::Outcomes& outcomes = swept_.table[at].outcomes;
         if (outcomes.messages == 0) return 0;
@@ -198,7 +201,8 @@ private:
                       widest, Charset::utf8);
     }
 
-    /// What it is of, for whoever meets the picture alone.
+    /// Draws a caption with the story, the fixed settings and the number of seeds, so that the
+    /// picture makes sense on its own.
     std::string source() const {
         constexpr std::size_t widest = 48;
         std::string text = swept_.grid.story().name;
@@ -289,7 +293,7 @@ private:
                            path, colours[curve]);
     }
 
-    /// As points so near each other that no text fits between them.
+    /// Records a line segment as closely spaced points, so that labels can avoid it.
     void keep_line(Spot from, Spot to) {
         const int steps = 1 + static_cast<int>(std::hypot(to.x - from.x, to.y - from.y) / 5);
         for (int step = 0; step <= steps; ++step) {
@@ -311,7 +315,7 @@ private:
         return svg;
     }
 
-    /// For whoever points at it in a browser: `worker.batch=5: worked_twice 12, recovery 31s`.
+    /// The tooltip of a point: `worker.batch=5: worked_twice 12, recovery 31s`.
     std::string point_text(std::size_t at) const {
         const auto text_of = [&](Measure measure) {
             const scenarios::MeasureInfo& info = scenarios::info_of(measure);
@@ -341,15 +345,15 @@ private:
         return std::abs(one.x - other.x) < 12 && std::abs(one.y - other.y) < 12;
     }
 
-    /// Of the setting that the curve is of.
+    /// The value that combination `at` has for the setting that varies along the curves.
     const std::string& value_of(std::size_t at) const {
         return swept_.grid.axes()[along_].values[swept_.grid.positions(at)[along_]];
     }
 
-    /// Beside its point, where nothing else stands yet, and if it can be on no line; none where
-    /// everything is full.
+    /// Draws a label in a free place next to its point, off the curves if possible. Draws nothing
+    /// if there is no free place.
     std::string label(Spot point, const std::string& text, std::string_view colour) {
-        // Where curves meet, one will do.
+        // Where curves meet, do not repeat a label that is already nearby.
         for (const auto& [other, said] : labels_)
             if (said == text && std::hypot(other.x - point.x, other.y - point.y) < 24) return {};
         labels_.emplace_back(point, text);
@@ -389,7 +393,7 @@ private:
     std::vector<std::size_t> held_;
     std::vector<Curve> curves_;
     double highest_ = 1;
-    double shortest_ = 0;  ///< Recoveries, in seconds.
+    double shortest_ = 0;  ///< The shortest recovery time, in seconds.
     double longest_ = 0;
     bool has_never_ = false;
     bool shows_recovery_ = false;

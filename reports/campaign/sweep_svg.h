@@ -4,15 +4,15 @@
 #include <string>
 #include <string_view>
 
-/// What the pictures of a sweep share. They are made for a slide, and for half a page: 800 units
-/// are 17 cm there, and the smallest letters 10 points.
+/// Helpers for the SVG pictures of a sweep. The pictures are sized for a slide or half a page,
+/// where 800 units are 17 cm and the smallest text is 10 points.
 namespace redeliver::reports::svg {
 
 inline constexpr double picture_width = 800;
 inline constexpr double letters = 17;
 
-/// People who do not see all colours can tell these apart. Source of the first seven: Okabe and
-/// Ito, Color Universal Design.
+/// A palette that colour-blind readers can tell apart. Source of the first seven: Okabe and Ito,
+/// Color Universal Design.
 inline constexpr std::array colours = {"#0072b2", "#d55e00", "#009e73", "#cc79a7",
                                        "#e69f00", "#56b4e9", "#000000", "#999999"};
 

@@ -38,7 +38,8 @@ bool is_partial(const Swept& swept) {
     return false;
 }
 
-/// The plot of the lag has the drain times, so the table needs them only where it does not.
+/// Chooses the measures that the table shows. The lag plot has the drain times, so the table leaves
+/// them out if the plot shows every combination.
 std::vector<MeasureInfo> columns_of(const Swept& swept, const LagPlot& plot) {
     const auto is_wanted = [&](Measure measure) {
         return std::ranges::count(swept.wishes, measure, &scenarios::Wish::measure) > 0;
@@ -57,7 +58,7 @@ std::vector<MeasureInfo> columns_of(const Swept& swept, const LagPlot& plot) {
     return shown;
 }
 
-/// `0.25`, `12.5`, `1,204`
+/// Formats a total per message: `0.25`, `12.5`, `1,204`.
 std::string per_message_text(const Measurement& measured, const std::string& total) {
     const std::optional<double> value = total_per_message(measured, total);
     if (!value) return measured.cut_short > 0 ? "?" : "-";
@@ -92,7 +93,8 @@ std::vector<std::string> notes_of(const Swept& swept) {
     return notes;
 }
 
-/// Of a sweep that would show little of what it is about.
+/// Returns a warning if the sweep varies idle_threshold, but the republisher duplicates slow work
+/// anyway and so hides the threshold's effect.
 std::optional<std::string> hidden_threshold(const scenarios::Grid& grid) {
     const bool is_asked = std::ranges::any_of(
         grid.axes(), [](const Axis& axis) { return last_key(axis.path) == "idle_threshold"; });
@@ -232,7 +234,7 @@ std::string sweep_text(const Swept& swept, const Look& look) {
     for (const std::string& note : has_rows ? notes_of(swept) : std::vector<std::string>{})
         remarks += paragraph("note", "note", note_indent, note, look);
     for (const ChoiceLine& line : choice_lines(swept)) {
-        if (line.is_command) {  // To be copied, so it is not wrapped.
+        if (line.is_command) {  // Not wrapped, so that it can be copied.
             remarks += std::string(note_indent, ' ') + line.text + "\n";
         } else {
             remarks += paragraph(painted(Tone::strong, line.label, look), line.label, note_indent,

@@ -46,11 +46,13 @@ std::string rows_text(std::size_t count, std::string_view preposition, const std
     return fmt::format("{} {} {}", counted(count, "row"), preposition, table);
 }
 
-/// `status=new (baseline: paid)`, for the columns that `others` has.
+/// Formats the cells of `row`. If `others` has the same column, its value follows in parentheses:
+/// `status=new (baseline: paid)`.
 std::string row_text(const Row& row, const Row& others = {}, std::string_view mark = "baseline:") {
     std::vector<std::string> cells;
     for (const auto& [column, value] : row) {
-        // Long values that differ only near their end must not look equal.
+        // Skip most of a long common prefix. Otherwise two values that differ only near their end
+        // would look equal once they are truncated.
         const std::string_view own = value;
         const std::string_view other =
             others.contains(column) ? std::string_view(others.at(column)) : "";
@@ -77,7 +79,7 @@ std::string short_row_line(tester::RowDifference row, std::string_view mark) {
         return value == "*" || value == "NULL" || value.starts_with("<time");
     });
     if (!telling.empty()) row.cells = std::move(telling);
-    // The line may be cut, and a key may be a long random id.
+    // Put the key last, because it may be a long random id and the line may be truncated.
     return row_line(row, mark) + (row.key.empty() ? "" : " where " + row_text(row.key));
 }
 
@@ -90,7 +92,7 @@ std::vector<std::string> first_lines(std::vector<std::string> lines, std::size_t
     return lines;
 }
 
-/// Shows the value if only one is wrong.
+/// Describes how a table differs. If only one short cell is wrong, shows its value.
 std::string table_text(const TableDifference& difference) {
     if (difference.table == tester::outcomes_name || !difference.sentence.empty() ||
         difference.details.size() != 1 || difference.details.front().baseline.size() != 1)
@@ -115,14 +117,16 @@ bool is_users_own(const std::string& table) {
            });
 }
 
-/// Those that explain the finding come first, and a library's tables last.
+/// Returns the finding's table differences, with the most relevant first and a library's own tables
+/// last.
 std::vector<TableDifference> differences_of(const tester::Finding& finding) {
     const Promise promise = finding.breach.promise;
     if (!finding.record.application || !(is_about_data(promise) || finding.breach.is_stranded))
         return {};
     std::vector<TableDifference> differences = finding.record.application->differences;
     using Kind = TableDifference::Kind;
-    // Damage spreads from the table that is written at the fault.
+    // List first the table that was being written when the fault fired, because the damage spreads
+    // from there.
     std::ranges::stable_sort(differences, {}, [&](const TableDifference& each) {
         const auto writes_it = [&](const tester::Step& step) {
             return step.command.ends_with(" " + each.table);
@@ -252,7 +256,7 @@ std::string data_consequence(const tester::Finding& finding) {
     if (finding.plan.fault && finding.plan.fault->has_rival())
         return tester::replaced(text, "where the baseline has", "where a serial order has");
     if (finding.record.application.value().is_retried_in_vain) return "every retry fails; " + text;
-    // Without a fault, the trial is the baseline.
+    // A trial without a fault is itself the baseline, so the text must not compare it with one.
     return finding.plan.fault ? text
                               : tester::replaced(text, "where the baseline has", "in place of");
 }
@@ -299,7 +303,7 @@ std::string horizon_warning(const tester::Finding& finding) {
                                promise == Promise::none_half_done ||
                                promise == Promise::none_deaf ||
                                (promise == Promise::none_different && result->lacks_writes);
-    // Waiting takes back no copy, and gives no key its expiry.
+    // Waiting longer cannot undo a duplicate or add a missing expiry to a key.
     const auto is_final = [](const TableDifference& each) {
         return each.kind == TableDifference::Kind::repeated ||
                tester::detail_of(each.table) == tester::Detail::expiry;
@@ -326,7 +330,8 @@ std::vector<std::string> doubts_about(const tester::Finding& finding) {
                         result.http_status == tester::no_http_reply
                             ? "no reply"
                             : fmt::format("HTTP {}", result.http_status)));
-    // Work that another request has overwritten is not waiting for a timer.
+    // In a race, the missing writes were overwritten by the other request. No timer will bring them
+    // back.
     const bool is_race = finding.plan.has(tester::Fault::requests_overlap);
     if ((result.lacks_writes && !is_race) || finding.breach.promise == Promise::none_lost ||
         finding.breach.promise == Promise::none_half_done)

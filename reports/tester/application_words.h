@@ -9,36 +9,39 @@
 /// What reports say about an application and its data.
 namespace redeliver::reports {
 
-/// The telling cells of a row are its key, and those that differ or have a fixed value.
+/// Which cells of a row to print. `telling` keeps the key, and the cells that differ or have a
+/// fixed value.
 enum class Cells : std::uint8_t { all, telling };
 
-/// `18 steps in api and billing; adds 1 row to orders and 1 mail`
+/// Summarizes a baseline trial: `18 steps in api and billing; adds 1 row to orders and 1 mail`.
 std::string application_baseline(const tester::Record& first);
 
 /// `new in orders: cents=999 id=1`, for the first few rows of each table that the trial has
 /// changed.
 std::vector<std::string> change_lines(const tester::Record& record);
 std::vector<std::string> change_lines(const std::vector<tester::ChangedRow>& changes);
-/// `different in orders: status=new (baseline: paid)`
+/// Describes a row that differs: `different in orders: status=new (baseline: paid)`.
 std::string row_line(const tester::RowDifference& row, std::string_view mark = "baseline:");
-/// `3 trials: extra in payments`
+/// Summarizes the trials that ended in the same state: `3 trials: extra in payments`.
 std::string ending_text(const tester::EndingGroup& group);
 
-/// `the request fails, orders has its row, payments has none`. Empty unless the finding is about
-/// the data.
+/// Describes the damage to the data, such as `the request fails and leaves changes in orders`.
+/// Empty unless the finding is about the data.
 std::string data_consequence(const tester::Finding& finding);
 
 /// One line for each row that is missing, extra or different, up to a limit.
 std::vector<std::string> row_lines(const tester::Finding& finding, Cells cells);
-/// The same for a page.
+/// The rows that are missing, extra or different, as tables for an HTML page.
 std::vector<model::Table> row_tables(const tester::ApplicationResult& result);
 
-/// The start of a finding that more time might have taken away, or nothing.
+/// Returns a prefix such as `perhaps only because --horizon is …: ` if waiting longer might have
+/// made the finding go away. Otherwise returns an empty string.
 std::string horizon_warning(const tester::Finding& finding);
-/// Questions that only the user can answer, and whose answer could clear the application.
+/// Questions that only the user can answer, and that may show the finding to be a false alarm.
 std::vector<std::string> doubts_about(const tester::Finding& finding);
 
-/// For each rule that has excused something: its name, what and how often, and its sentence.
+/// One line for each rule that excused a difference: the rule's name, what it excused and how
+/// often, and its description.
 std::vector<std::string> excuse_lines(const tester::CampaignResult& result);
 
 }  // namespace redeliver::reports

@@ -23,7 +23,7 @@ struct OutcomeLabel {
     Tone tone;
 };
 
-/// The worst comes last, next to the findings.
+/// The outcomes in printing order. The worst comes last, closest to the findings below the table.
 constexpr std::array outcome_labels = {
     OutcomeLabel{TrialOutcome::known, "accepted", Tone::plain},
     OutcomeLabel{TrialOutcome::question, "question", Tone::uncertain},

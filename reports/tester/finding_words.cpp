@@ -49,7 +49,7 @@ std::string moment_of(const tester::PlannedFault& planned, bool names_service) {
     return fires_outside_requests(planned.injected()) ? "at " + step : step;
 }
 
-/// The server that an outage is about, or nothing for the broker.
+/// The name of the server that `step` talks to, or an empty string if that is the broker.
 std::string server_of(const tester::Step& step, const Record& record) {
     if (const auto traits = record.traits.find(step); traits != record.traits.end())
         return traits->second.server == record.broker ? "" : traits->second.server;
@@ -65,7 +65,7 @@ std::string_view pattern_of(const tester::PlannedFault& planned, const tester::F
         !tester::has_given_up_request(finding.record))
         return "the committed offset moves past it while {} is under way, and then its worker is "
                "killed";
-    // No second attempt came.
+    // The second kill never fired, so describe the fault as a single kill.
     if (planned.fault == tester::Fault::killed_twice && finding.record.fault_positions.size() < 2)
         return first_row(tester::Fault::killed_before).sentence;
     for (const Event& event : finding.record.events)
@@ -82,7 +82,8 @@ std::string last_break_of(const Record& record) {
     return last == record.last_breaks.end() ? "" : ", up to " + last->second;
 }
 
-/// Some faults are more than what happens at their step.
+/// Rewords `at_step` for faults that involve more than one step, such as swapped requests, a second
+/// replica or a backlog.
 std::string with_circumstances(const std::string& at_step, const tester::PlannedFault& planned,
                                const Record& record) {
     using tester::Fault;
@@ -103,7 +104,7 @@ std::string with_circumstances(const std::string& at_step, const tester::Planned
                        at_step);
 }
 
-/// What happens to the message or the worker.
+/// Describes the consequence of a finding for the message, the worker or the data.
 std::string consequence_of(const tester::Finding& finding) {
     const Promise promise = finding.breach.promise;
     const std::uint32_t message = finding.breach.message;
@@ -180,7 +181,8 @@ std::string consequence_of(const tester::Finding& finding) {
                        place->second, evidence_of(record));
 }
 
-/// `its INSERT payments`, or what a step is for if its name would say nothing.
+/// Names a step in a sentence: `its INSERT payments`. A fetch, an ack or a library's own query is
+/// described by its purpose instead, because its command would mean little to the user.
 std::string role_of(const tester::Step& step, const tester::Finding& finding) {
     const auto traits = finding.record.traits.find(step);
     const auto source = finding.sources.find(step);
@@ -194,7 +196,8 @@ std::string role_of(const tester::Step& step, const tester::Finding& finding) {
     return is_library ? who + " updates its own records" : "its " + step.command;
 }
 
-/// A kill does the same anywhere between two steps, so the two say more than the fault's own step.
+/// Says when the fault fired. For a kill, names the steps before and after it, because a kill
+/// anywhere between those two has the same effect.
 std::string when_of(const tester::Finding& finding) {
     const tester::Window& window = finding.window;
     const auto& fault = finding.plan.fault;
@@ -212,7 +215,8 @@ std::string when_of(const tester::Finding& finding) {
                        has_retry(finding.record) ? "; the failed request is then retried" : "");
 }
 
-/// A child that is missing may explain work that is not done, but no work that is repeated.
+/// Returns a worker whose child process has exited, if that could explain the finding. A missing
+/// child can explain work that is not done, but not work that is repeated.
 const tester::DeafWorker* without_child(const tester::Finding& finding) {
     const Promise promise = finding.breach.promise;
     const bool lacks_work = promise == Promise::none_lost || promise == Promise::none_stuck ||

@@ -6,7 +6,7 @@
 
 #include "tester/campaign/campaign.h"
 
-/// What reports say about one finding: its damage, its cause, and where that lies.
+/// The texts that reports print about one finding: its damage, its cause and its source lines.
 namespace redeliver::reports {
 
 struct StepSource {
@@ -14,10 +14,10 @@ struct StepSource {
     tester::SourceLine origin = {};
 };
 
-/// A finding with its files, and with all that reports say about its record.
+/// A finding, with the paths of its files and all the texts that reports print about it.
 struct ToldFinding {
     const tester::Finding* finding = nullptr;
-    std::string key = {};  ///< Empty if it is about no message.
+    std::string key = {};  ///< The key of the affected message. Empty if there is none.
     std::vector<std::string> other_keys = {};
     std::string case_file = {};
     std::string page = {};
@@ -26,17 +26,18 @@ struct ToldFinding {
     /// The folder with the files that the trial has written, if there are any.
     std::string files = {};
 
-    /// With flows: `POST /orders/{id}/pay`.
+    /// In a test with flows, the operation under test, such as `POST /orders/{id}/pay`.
     std::string operation = {};
 
     std::string sentence = {};
-    /// With `{key}` where it names the message: `{key} is processed again`.
+    /// What went wrong, with `{key}` as a placeholder for the message: `{key} is processed again`.
     std::string damage = {};
-    /// `billing is killed after its INSERT payments, and before it acknowledges the message`
+    /// When the fault fired: `billing is killed after its INSERT payments, and before it
+    /// acknowledges the message`.
     std::string when = {};
     std::vector<StepSource> source = {};
     bool is_in_library = false;
-    /// All faults of its cause lie between the two lines of `source`.
+    /// Whether every fault that causes this finding fires between the two lines in `source`.
     bool holds_all = false;
     std::string why_no_source = {};
     /// These four are empty unless the cause is recognised.
@@ -44,49 +45,55 @@ struct ToldFinding {
     std::string title = {};
     std::string advice = {};
     std::string lesson = {};
-    /// In their place: what happened around the fault.
+    /// The events around the fault. Shown in place of the four fields above if the cause is not
+    /// recognised.
     std::vector<std::string> facts = {};
     std::vector<std::string> rows = {};
-    /// The same with the key and the cells that differ, for a terminal.
+    /// A shorter form of `rows` for the terminal, with only the key and the cells that differ.
     std::vector<std::string> short_rows = {};
     /// Only for a race between two requests.
     std::vector<std::string> race_steps = {};
     std::vector<std::string> race_endings = {};
     std::vector<std::string> questions = {};
-    /// If a worker has ended or gone deaf, the lines of its output that name the cause.
+    /// If a worker has exited or stopped consuming, the lines of its output that show why.
     std::optional<std::vector<std::string>> output = {};
     /// Whether the sentence names one of several places that may show effects.
     bool names_place = false;
 };
-/// The result has no keys and no files yet.
+/// Builds the texts for a finding. The caller fills in the message keys and the file paths.
 ToldFinding in_words(const tester::Finding& finding);
 
-/// One bug can break several promises. People read the first finding, and a line for each other.
+/// The findings that share one cause, since one bug can violate several promises. Reports show the
+/// first finding in full, and one line for each of the others.
 struct Bug {
     const ToldFinding* first = nullptr;
     std::vector<const ToldFinding*> others = {};
 };
-/// One for each recognised cause, service and operation, and one for each other finding. The exits
-/// of a service are one bug in all operations.
+/// Groups findings into bugs by recognised cause, service and operation. A finding without a
+/// recognised cause is a bug of its own. The exits of a service are one bug across all operations.
 std::vector<Bug> bugs_of(const std::vector<ToldFinding>& findings);
 
 /// The title of the cause, or else the damage.
 std::string heading_text(const ToldFinding& told);
-/// `DIFFERENT in 3 trials: customers.balance is …`
+/// One line about a further finding of the same bug: `DIFFERENT in 3 trials: customers.balance is
+/// …`
 std::string other_damage_text(const ToldFinding& told);
-/// `answer lost: COMMIT in web`, for each other trial of the finding.
+/// One line for each other fault that led to the same finding: `answer lost: COMMIT in web`.
 std::vector<std::string> other_fault_lines(const ToldFinding& told);
 std::string damage_text(const ToldFinding& told);
-/// `billing.py:41  db.execute("insert into payments …`, for each step whose origin is sure.
+/// One line for each step whose source location is known: `billing.py:41  db.execute("insert into
+/// payments …`
 std::vector<std::string> source_lines(const ToldFinding& told);
-/// `under 6 other faults between these two lines`. It may be empty.
+/// Says how many other faults led to the finding: `under 6 other faults between these two lines`.
+/// Empty if there were none.
 std::string also_text(const ToldFinding& told);
-/// `5 of 5 times with fresh processes`
+/// Says how often the finding was reproduced: `5 of 5 times with fresh processes`.
 std::string repeats_text(const tester::Finding& finding);
-/// The faults of a finding.
+/// Describes the faults that were injected in the finding's trial.
 std::string cause_of(const tester::Finding& finding);
 
-/// `o-1 in 3 trials: its worker is killed before XACK; it is processed again; 5 of 5 times …`
+/// The whole finding on one line: `o-1 in 3 trials: its worker is killed before XACK; it is
+/// processed again; 5 of 5 times …`
 std::string finding_text(const ToldFinding& told);
 
 /// The faults of a finding, and what follows from them.

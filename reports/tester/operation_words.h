@@ -10,7 +10,7 @@ namespace redeliver::reports {
 
 OperationLine operation_line(const tester::FoundOperation& found, const tester::Result& result);
 
-/// For a terminal, and for the index page.
+/// The table of operations, as terminal text and as HTML for the index page.
 std::string operations_text(const std::vector<OperationLine>& lines, const Look& look);
 std::string operations_html(const std::vector<OperationLine>& lines);
 

@@ -15,7 +15,8 @@ namespace {
 using tester::OverlapEvent;
 using Pair = std::array<std::string, 2>;
 
-/// The steps of the held request are on the left. Long lists keep what is nearest to the hold.
+/// One row for each step, with the held request on the left and the other on the right. Long lists
+/// keep only the steps closest to the hold.
 std::vector<Pair> step_rows(const tester::Record& record) {
     constexpr std::ptrdiff_t most_per_phase = 6;
     const std::vector<OverlapEvent> events = tester::overlap_events(record);
@@ -39,7 +40,7 @@ std::vector<Pair> step_rows(const tester::Record& record) {
     return rows;
 }
 
-/// `held, then other`
+/// Names a serial order of the two requests, such as `held, then other` or `only held`.
 std::string order_text(const tester::Calls& order, const std::vector<tester::SentCall>& calls) {
     const tester::Call held = calls.end()[-2].call;
     if (order.size() == calls.size())
@@ -49,7 +50,8 @@ std::string order_text(const tester::Calls& order, const std::vector<tester::Sen
                                            : "only other";
 }
 
-/// Each line of an ending, with the name of the ending beside its first.
+/// The rows that list the changes of each serial order, and then of the overlap. The order's name
+/// is in the left column of its first row.
 std::vector<Pair> ending_rows(const tester::Record& record) {
     if (!record.application || record.application->serial_endings.empty()) return {};
     const tester::ApplicationResult& result = *record.application;

@@ -6,16 +6,18 @@
 #include "model/table.h"
 #include "tester/history/record.h"
 
-/// What reports say about two overlapping requests. All is empty for any other trial.
+/// The texts that reports print about two overlapping requests. The lines and tables are empty for
+/// any other trial.
 namespace redeliver::reports {
 
-/// `another request with the same key`
+/// Describes the request that overlaps the held one, such as `one with another key runs`.
 std::string rival_text(const tester::PlannedFault& overlap, const tester::Record& record);
 /// The steps of both requests side by side, under a heading.
 std::vector<std::string> race_step_lines(const tester::Record& record);
-/// The right endings and the one that happened, in the tables in which they differ.
+/// Compares the result of the overlap with the result of each serial order of the requests. Shows
+/// only the tables that differ.
 std::vector<std::string> race_ending_lines(const tester::Record& record);
-/// Both of those for a page.
+/// The steps and the endings of the race, as tables for an HTML page.
 std::vector<model::Table> race_tables(const tester::Record& record);
 
 }  // namespace redeliver::reports

@@ -22,7 +22,8 @@ namespace {
 
 constexpr std::uint32_t shard_file_version = 6;
 
-/// One list of members for each type serves for writing and for reading.
+/// The serialization of shard files. Each type has one members() function, which is used both for
+/// writing and for reading.
 namespace shard_format {
 
 using scenarios::json::Value;
@@ -33,7 +34,7 @@ struct ShardFile {
 struct TextFile {
     StoredShard& shard;
 };
-/// The members of a trial that belong in the file of texts.
+/// The members of a trial that may hold private data, and so go into the file of texts.
 struct TrialTexts {
     std::string why;
     std::set<std::string> tolerated;
@@ -240,7 +241,7 @@ void members(auto& io, TextFile& file) {
     }
 }
 
-// The words for the values of each enumeration, in their order.
+// The JSON names of each enum's values, in declaration order.
 
 auto words_for(tester::Tried::Outcome /*type*/) { return trial_outcome_names; }
 auto words_for(tester::Rival /*type*/) { return tester::rival_names; }
@@ -285,7 +286,7 @@ Json encoded(const Type& item) {
         if constexpr (is_map<Type>) {
             for (const auto& [key, member] : item) add(key, member);
         } else {
-            // The lists of members also serve for reading, so they take nothing const.
+            // Copy the item: members() is also used for reading, so it takes a non-const reference.
             Type copy = item;
             members(add, copy);
         }

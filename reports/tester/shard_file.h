@@ -9,9 +9,9 @@
 #include "reports/tester/summary.h"
 #include "tester/campaign/shard_merge.h"
 
-/// What a shard of `redeliver test` leaves for `merge`. The shard file says what was planned and
-/// tried: see docs/schemas/worker-shard.schema.json. Whatever can quote the worker's command, its
-/// output or its data is in a second file, which is as private as the pages beside it.
+/// What a shard of `redeliver test` stores for `merge`. The shard file says what was planned and
+/// tried: see docs/schemas/worker-shard.schema.json. Anything that may quote the worker's command,
+/// output or data goes into a second file, which is as sensitive as the HTML pages.
 namespace redeliver::reports {
 
 struct StoredShard {
@@ -32,12 +32,13 @@ struct StoredShard {
     /// Why the workers could not be tested, if they could not.
     std::string failure = {};
     RecordFacts facts = {};
-    /// In the order of those in the result, to which they do not point.
+    /// The texts for the findings and examples of `result`, in the same order. Their `finding`
+    /// pointers do not point into `result`.
     std::vector<ToldFinding> findings = {};
     std::vector<ToldFinding> examples = {};
 };
 
-/// Eight hexadecimal digits. It detects accidents, and is no signature.
+/// A CRC-32 as eight hexadecimal digits. It detects accidental damage, not tampering.
 std::string shard_checksum(std::string_view bytes);
 
 std::string write_shard_file(StoredShard shard);
@@ -46,7 +47,7 @@ std::string write_shard_texts(StoredShard shard);
 // Both throw scenarios::BadInput.
 
 StoredShard read_shard_file(std::string_view text, const std::string& file);
-/// Only the build that wrote the texts can read them.
+/// Reads the file of texts into `shard`. Only the build that wrote that file can read it.
 void read_shard_texts(std::string_view text, const std::string& file, StoredShard& shard);
 
 }  // namespace redeliver::reports

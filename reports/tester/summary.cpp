@@ -28,7 +28,7 @@ using tester::Tried;
 
 constexpr std::size_t label_width = 11;
 
-/// Never wrapped, so that it can be copied.
+/// Formats a labelled line that is never wrapped, so that it can be copied.
 std::string whole_line(std::string_view label, std::string_view text) {
     return fmt::format("{:{}}{}\n", label, label_width, scenarios::printable(text));
 }
@@ -39,7 +39,7 @@ std::string whole_lines(std::string_view label, const std::vector<std::string>& 
     return text;
 }
 
-/// Cut at the edge of the terminal, because the page has them whole.
+/// Formats labelled lines, truncated to the terminal's width. The HTML page has them in full.
 std::string fitted_lines(std::string_view label, std::vector<std::string> lines, const Look& look) {
     constexpr std::size_t narrowest = 40;
     constexpr std::size_t without_terminal = 100;
@@ -62,7 +62,7 @@ bool is_trouble(Event::Kind kind) {
            kind == Kind::ended || kind == Kind::other_fault || kind == Kind::deaf;
 }
 
-/// `XAUTOCLAIM, delivery 2, from worker-1`
+/// Describes an event for the timeline: `XAUTOCLAIM, delivery 2, from worker-1`.
 std::string what_happened(const Event& event) {
     std::string text = event.what;
     if (event.deliveries > 0) text += fmt::format(", delivery {}", event.deliveries);
@@ -78,7 +78,8 @@ std::size_t count_covered(const std::vector<Tried>& tried) {
     return static_cast<std::size_t>(std::ranges::count_if(tried, &Tried::is_covered));
 }
 
-/// `35 of 35 tried in 12 s`, and how many of them showed nothing.
+/// Formats `35 of 35 tried in 12 s`, and adds how many trials were covered by another, never fired
+/// or stayed undecided.
 std::string how_many(const std::vector<Tried>& tried, std::size_t planned, double seconds) {
     std::string text =
         fmt::format("{} of {} tried in {}", tried.size(), planned, seconds_text(seconds));
@@ -92,12 +93,14 @@ std::string how_many(const std::vector<Tried>& tried, std::size_t planned, doubl
     return text;
 }
 
-/// Most of the table of such a run would say "not reached".
+/// Whether to omit the fault table because an application's test stopped early. Most of the table
+/// would say "not reached".
 bool has_stopped_early(const CampaignResult& result, const CampaignWords& words) {
     return result.calm.application && !words.stopped.empty() && !words.is_verbose;
 }
 
-/// `web: 2 times for the baselines, 10 times after a fault has stopped it`
+/// Lists how often each service was started, and why: `web: 2 times for the baselines, 10 times
+/// after a fault has stopped it`.
 std::string start_lines(const CampaignWords& words, const Look& look) {
     std::map<std::string, std::vector<std::string>> reasons;
     for (const auto& [service, reason, count] : words.service_starts)
@@ -211,14 +214,16 @@ std::string passed_trials(const CampaignResult& result, const CampaignWords& wor
                     look);
 }
 
-/// The page has the names of the requests that got no fault.
+/// The text of a gap, without its list of the requests that got no fault. The HTML page has that
+/// list.
 std::string_view without_names(const tester::Gap& gap) {
     const std::string_view text = gap.text;
     return gap.kind == tester::Gap::Kind::requests ? text.substr(0, text.find(": ")) : text;
 }
 
-/// One to a line. Those that limit the result come first, and always show, as do servers and
-/// effects. The others fill up the room that is left.
+/// Lists what was not tested, one gap per line. Gaps that limit the result come first. Other gaps
+/// about faults or requests come last, and without --verbose they only fill the list up to three
+/// lines. All remaining kinds, such as servers and effects, are always shown.
 std::string gap_lines(const CampaignWords& words, const Look& look) {
     using Kind = tester::Gap::Kind;
     constexpr std::size_t room = 3;
@@ -244,7 +249,8 @@ std::string gap_lines(const CampaignWords& words, const Look& look) {
     return text;
 }
 
-/// The same difference may be harmless for several reasons, which the page gives.
+/// Merges the notes that tolerate the same difference for different reasons. The HTML page gives
+/// the reasons.
 std::vector<std::string> short_notes(const CampaignResult& result, std::vector<std::string> notes) {
     for (const std::string& note : tolerance_notes(result)) std::erase(notes, note);
     std::map<std::string, std::size_t> trials;
@@ -256,7 +262,8 @@ std::vector<std::string> short_notes(const CampaignResult& result, std::vector<s
     return notes;
 }
 
-/// The end of a result that stands alone, if it holds for only a part of the work.
+/// The `; not tested: …` suffix for a result that covers only part of the work. Used where the
+/// result is shown without the list of gaps.
 std::string limits_of(const CampaignWords& words) {
     std::string text;
     for (const tester::Gap& gap : words.gaps)
@@ -269,7 +276,7 @@ std::string limits_of(const CampaignWords& words) {
 std::string run_verdict(const CampaignResult& result, const CampaignWords& words) {
     const std::vector<Tried> all = every_trial(result);
     if (words.passes && all.empty() && words.shard) return "no fault belongs to it";
-    // One operation of a flow.
+    // A run passes without any trial only if it is one operation of a flow.
     if (words.passes && all.empty())
         return "no fault was injected: the chosen kinds have no injection point";
     if (words.passes)
@@ -312,7 +319,8 @@ std::string delay_text(const tester::Finding& slowest) {
     if (slowest.delay() < std::chrono::seconds{1})
         return slowest.record.application ? "under 1 s for all work that took effect"
                                           : "under 1 s for every message that took effect";
-    // Only --within keeps the jumps too short to matter.
+    // Jumps of the workers' clock can inflate the measured delay. Only --within keeps them small
+    // enough to ignore.
     const bool is_coarse = slowest.record.has_worker_clock && !slowest.record.within;
     return fmt::format("up to {}, when {}{}", tester::time_text(slowest.delay()), cause_of(slowest),
                        is_coarse ? " (clock jumps may have added to it)" : "");
@@ -345,7 +353,7 @@ std::string baseline_line(const Record& first, const tester::Summary& words, boo
     const std::size_t most_rows =
         !lines.empty() && application_baseline(first).size() > two_lines ? 2 : 3;
     if (!is_verbose && lines.size() > most_rows) {
-        // A wrong amount is the likeliest mistake of a baseline.
+        // Show updated rows first, because a wrong amount is the most likely mistake in a baseline.
         std::ranges::stable_partition(
             lines, [](const std::string& line) { return line.starts_with("updated"); });
         lines[most_rows - 1] = fmt::format("and {} more, on the page and with --verbose",
@@ -391,7 +399,7 @@ std::string inferred_line(const tester::Baseline& baseline, const Look& look) {
 
 std::string summary(const CampaignResult& result, const CampaignWords& words,
                     const std::vector<ToldFinding>& findings, const Look& look) {
-    // The page of each operation has its tables.
+    // A test with flows prints no fault tables here, because each operation's page has its own.
     const bool is_short =
         !words.operations.empty() ||
         ((words.passes || has_only_questions(result, words)) && !words.is_verbose);

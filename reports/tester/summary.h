@@ -13,7 +13,8 @@
 /// The text that `redeliver test` prints.
 namespace redeliver::reports {
 
-/// What reports need from the records of trials. A merge of shards has no records.
+/// The facts that reports need from trial records. They are stored separately, because `merge` has
+/// no records.
 struct RecordFacts {
     struct Delay {
         double seconds = 0;
@@ -32,14 +33,14 @@ struct RecordFacts {
 };
 RecordFacts record_facts(const tester::CampaignResult& result);
 
-/// The line of one operation of the flows.
+/// One row in the table of operations of a test with flows.
 struct OperationLine {
     std::string name = {};
-    /// `passed`, `failed`, `inconclusive` or `skipped`, and the same with the details.
+    /// `outcome` is `passed`, `failed`, `inconclusive` or `skipped`. `text` gives the details.
     std::string outcome = {};
     std::string text = {};
     std::size_t trials = 0;
-    /// Both are empty if it was not tested.
+    /// `baseline` and `page` are empty if the operation was not tested.
     std::string baseline = {};
     std::string page = {};
 };
@@ -49,14 +50,15 @@ struct CampaignWords : tester::Summary {
     std::optional<tester::Shard> shard = {};
     /// The path of the index page, if it was written.
     std::string index_page = {};
-    /// Otherwise the terminal gets only what matters, and the page the rest.
+    /// If false, the terminal shows only the essentials, and the details are on the HTML page.
     bool is_verbose = true;
     std::vector<OperationLine> operations = {};
 };
 
-/// A paragraph with a label in the margin.
+/// Whether the run tested an application, rather than a plain queue worker.
 bool is_of_application(const CampaignWords& words);
 
+/// A paragraph with a label in the margin.
 std::string labelled(std::string_view label, const std::string& text, const Look& look);
 
 std::string baseline_line(const tester::Record& first, const tester::Summary& words,
@@ -76,7 +78,7 @@ std::string result_text(const tester::CampaignResult& result, const CampaignWord
 /// The lines of a failed worker's output that name the cause.
 std::string output_lines(const tester::WorkerLog& log);
 
-/// What the result of a shard starts with. Empty for a whole run.
+/// The prefix that marks a shard's result as partial. Empty for a whole run.
 std::string shard_prefix(const CampaignWords& words);
 
 /// One line for each event of a trial.

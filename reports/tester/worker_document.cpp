@@ -105,7 +105,8 @@ Json json_of(const ToldFinding& told) {
     if (!told.rows.empty()) json.add("rows", told.rows);
     if (!told.race_steps.empty()) json.add("overlap_steps", told.race_steps);
     if (!told.race_endings.empty()) json.add("overlap_endings", told.race_endings);
-    // Programs that read older reports expect these two members.
+    // `suggested_ignores` and `questions` are written even if empty, because programs written for
+    // older reports expect them.
     const bool is_about_rows =
         !told.rows.empty() || finding.breach.promise == tester::Promise::none_different;
     if (is_about_rows) json.add("suggested_ignores", std::vector<std::string>());

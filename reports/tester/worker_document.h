@@ -10,7 +10,7 @@
 
 namespace redeliver::reports {
 
-/// The words in JSON for `Tried::Outcome` and `Gap::Kind`, in the order of their values.
+/// The JSON names of the values of `Tried::Outcome` and `Gap::Kind`, in declaration order.
 inline constexpr auto trial_outcome_names = std::to_array<std::string_view>(
     {"as_promised", "broken", "known", "not_reached", "undecided", "question"});
 inline constexpr auto gap_kind_names =

@@ -28,7 +28,7 @@ using TrialOutcome = tester::Tried::Outcome;
 struct FaultGrid {
     TableCell::Table table;
     std::string_view title;
-    /// In the order in which they were first tried.
+    /// The names of the steps, in the order in which they were first tried.
     std::vector<std::string> steps = {};
     std::set<tester::Fault> faults = {};
     std::map<TableCell, std::multiset<TrialOutcome>> cells = {};
@@ -37,7 +37,7 @@ struct FaultGrid {
 };
 
 std::vector<FaultGrid> grids_of(const WorkerRun& run) {
-    // Each operation has its own.
+    // A test with flows has no overall grid, because each operation's page has its own.
     if (!run.words.operations.empty()) return {};
     const tester::CampaignResult& result = run.result;
     std::vector<FaultGrid> grids;
@@ -118,14 +118,15 @@ std::string advice_line(const ToldFinding& told) {
                                : "Advice (not tested): " + told.advice;
 }
 
-/// `TWICE: billing is not idempotent …`
+/// A finding's heading, made of its violation and its cause: `TWICE: billing is not idempotent …`
 std::string titled_word(const ToldFinding& told) {
     return fmt::format("{}{}{}", violation_word(told), told.title.empty() ? "" : ": ", told.title);
 }
 
 // ------------------------------------------------------------------ the index page
 
-/// The names of redeliver's own files need no escapes in a URL.
+/// The link to a finding's page, relative to the index page. redeliver's own file names need no URL
+/// escaping.
 std::string page_link(const WorkerRun& run, const ToldFinding& told) {
     namespace fs = std::filesystem;
     const fs::path folder = (fs::path(run.folder) / "").lexically_normal();

@@ -5,7 +5,7 @@
 
 #include "reports/tester/summary.h"
 
-/// The files about a whole run of `redeliver test`: its index page, and what CI systems read.
+/// The reports about a whole run of `redeliver test`: its index page, and the files for CI systems.
 namespace redeliver::reports {
 
 struct WorkerRun {
@@ -18,11 +18,12 @@ struct WorkerRun {
     /// The folder of the index page. Links are relative to it.
     std::string folder;
     const std::vector<ToldFinding>& findings;
-    /// Those of the result's examples that have a page.
+    /// The example trials from `result` for which a page was written.
     const std::vector<ToldFinding>& examples;
 };
 
-/// The findings, and the tables of faults and steps. Each broken cell links to a trial.
+/// Returns the HTML index page: the findings, and the tables of faults and steps. A cell with a
+/// violation links to a trial.
 std::string worker_index(const WorkerRun& run);
 
 /// A test case for each finding and for each cell of the tables. The file has a failure or an error

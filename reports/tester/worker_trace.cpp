@@ -60,7 +60,7 @@ TraceWords words_of(const Event& event) {
     return {};
 }
 
-/// The event of a fault reads `killed before: XACK`.
+/// Extracts the step from the text of a fault's event: `killed before: XACK` gives `XACK`.
 std::string step_of_fault(const Event& event) {
     return event.what.substr(event.fault->name.size() + 2);
 }
@@ -107,7 +107,8 @@ bool is_request_command(const Event& event) {
     return event.who == tester::request_name || event.who == tester::rival_name;
 }
 
-/// An application's steps are about its request, so they name no message.
+/// Describes an event of an application's trial. Its steps belong to a request, so the sentence
+/// names no message key.
 std::string told_of_application(const Event& event) {
     using Kind = Event::Kind;
     if (event.fault) return fault_sentence(event, "");
@@ -120,7 +121,8 @@ std::string told_of_application(const Event& event) {
     return told(event, "the message");
 }
 
-/// A library that starts again sends dozens of requests to its broker that are new to the trial.
+/// Finds the setup requests that a restarted worker sends to its broker. A client library sends
+/// dozens of them, so the explanation of a violation leaves them out.
 std::set<const Event*> start_up_steps(const Record& record) {
     std::set<std::string> starting;
     std::set<std::pair<std::string, std::string>> known;
@@ -194,7 +196,8 @@ std::string_view name_of(Promise promise) {
     return "";
 }
 
-/// The last thing that befell the message, or any worker where it is about none.
+/// The last event that concerns the violation's message. If the violation has no message, the last
+/// event in which a worker exited or stopped consuming.
 const Event* last_about(const Record& record, const Breach& breach) {
     const Event* last = nullptr;
     for (const Event& event : record.events) {
@@ -240,7 +243,7 @@ private:
         step.kind = kind;
         step.actor = actor;
         step.is_shown = true;
-        // The broker's clock stands still or jumps, so it is set at every step.
+        // The broker's clock stands still or jumps, so record its offset at every step.
         trace_.broker_clock.push_back(
             {.from = step.number, .ahead_us = (broker_time_ - at).count(), .node = record_.broker});
         return step;
@@ -288,7 +291,8 @@ private:
         add_tables(std::move(tables), step, true);
     }
 
-    /// If it is an HTTP call, it goes to the service that takes the next step.
+    /// Turns the start of a request into a step. An HTTP request is drawn as going to the service
+    /// that takes the next step.
     void add_request(const Event& event, TraceStep& step) const {
         if (event.kind != Event::Kind::published) return;
         step.kind = "Requested";
@@ -323,7 +327,8 @@ private:
         tables_ = std::move(tables);
     }
 
-    /// The text with the keys that reports show, and with escapes for binary data.
+    /// Prepares a text for display: replaces real message keys with the shown ones, and escapes
+    /// binary data.
     std::string shown(std::string_view text) const {
         const auto is_digit = [&](std::size_t at) {
             return at < text.size() && std::isdigit(static_cast<unsigned char>(text[at])) != 0;
@@ -348,7 +353,7 @@ private:
     const Record& record_;
     const std::vector<std::string>& shown_keys_;
     Trace& trace_;
-    /// The step of each event.
+    /// The trace's step number for each event of the record.
     std::vector<sim::StepNumber> numbers_;
     std::vector<model::Table> tables_;
     std::chrono::microseconds broker_time_{0};
@@ -392,7 +397,7 @@ TracePromise broken_promise(const tester::Finding& finding, const WorkerSteps& s
     return promise;
 }
 
-/// `of o-1`
+/// Says what a fault's step belongs to: `of o-1`, `at start-up` or `workers`.
 std::string whose(const tester::Step& step, const std::vector<std::string>& keys) {
     if (step.message > 0) return "of " + keys.at(step.message - 1);
     return is_request(step) ? "at start-up" : "workers";

@@ -8,12 +8,13 @@
 
 namespace redeliver::reports {
 
-/// What a page says about a trial besides its record.
+/// The details that a trial's page needs and that its record does not have.
 struct WorkerTrial {
-    std::string broker;   ///< `the built-in Redis`
+    std::string broker;   ///< The broker's description, such as `the built-in Redis`.
     std::string command;  ///< The worker's command line.
     std::string replay;   ///< The command that runs the trial again.
-    /// Every trial has its own keys. Reports show these in their place: `o-1`, `o-2`.
+    /// The message keys that reports show (`o-1`, `o-2`) in place of the real ones, which differ in
+    /// every trial.
     std::vector<std::string> shown_keys;
 };
 

@@ -10,14 +10,15 @@ namespace redeliver::reports {
 
 namespace {
 
-/// The character that a text begins with, or as many of its bytes as could have begun one.
+/// A decoded code point and its length. For invalid UTF-8, `code` is U+FFFD and `bytes` is the
+/// length of the invalid sequence.
 struct Utf8 {
     char32_t code;
     std::size_t bytes;
 };
 
-/// Source: the Unicode Standard, table 3-7. What may come second rules out overlong forms,
-/// surrogates and codes beyond 10FFFF.
+/// Decodes the first UTF-8 character of `text`. The limits on the second byte rule out overlong
+/// forms, surrogates and code points above 10FFFF. Source: the Unicode Standard, table 3-7.
 Utf8 leading_character(std::string_view text) {
     constexpr char32_t replacement = 0xfffd;
     const auto lead = static_cast<unsigned char>(text.front());
@@ -71,14 +72,14 @@ std::string in_quotes(std::string_view text) {
     return quoted + '"';
 }
 
-/// The text in quotes that begins at a place.
+/// Returns the JSON string literal that starts at index `place`, including its quotes.
 std::string_view quoted_at(std::string_view json, std::size_t place) {
     std::size_t end = place + 1;
     while (json[end] != '"') end += json[end] == '\\' ? 2 : 1;
     return json.substr(place, end + 1 - place);
 }
 
-/// Before its end, after a comma where there is something already.
+/// Appends `member` to the serialized object or list `into`, just before its closing bracket.
 void insert(std::string_view member, std::string& into) {
     const char end = into.back();
     into.back() = ',';

@@ -8,19 +8,20 @@
 #include <string_view>
 #include <vector>
 
-/// JSON as documents write it: ASCII, with keys in the order in which they were added.
+/// A JSON writer for reports. The output is ASCII, and keys keep the order in which they were
+/// added.
 namespace redeliver::reports {
 
-/// A JSON value in the making, kept as the text that it will be, on one line. That is small, and
-/// quick to compile, which a tree of variants is not.
+/// A JSON value under construction, stored as its serialized text on one line. This is smaller and
+/// quicker to compile than a tree of variants.
 ///
-/// What is no UTF-8 in a text becomes U+FFFD; numbers are exact up to 64 bits.
+/// Invalid UTF-8 in a string becomes U+FFFD. Integers are exact up to 64 bits.
 class Json {
 public:
     struct Member;
 
     Json();  ///< null
-    // Defined once: documents are made of hundreds of these.
+    // Defined out of line, because the code that builds documents uses these hundreds of times.
     Json(const Json& other);
     Json(Json&& other) noexcept;
     Json& operator=(Json other) noexcept;
@@ -36,7 +37,7 @@ public:
             text_ = std::to_string(number);
         }
     }
-    /// With a point or an exponent, as fractions have one; null if it is not finite.
+    /// Always written with a decimal point or an exponent. NaN and infinity become null.
     Json(double number);
     /// An object.
     Json(std::initializer_list<Member> members);
@@ -44,21 +45,21 @@ public:
     Json(const std::vector<Item>& items) : Json(list()) {
         for (const Item& item : items) add(item);
     }
-    /// null for none.
+    /// An empty optional becomes null.
     template <class Value>
     Json(const std::optional<Value>& value) : Json(value ? Json(*value) : Json()) {}
 
     static Json object();
     static Json list();
-    /// What `json_text` wrote, to be part of another document.
+    /// Wraps the output of json_text(), so that it can be embedded in another document.
     static Json document(std::string_view text);
 
-    /// Adds to an object, which has no such key yet.
+    /// Adds a member to an object. The key must not exist yet.
     void add(std::string_view key, const Json& value);
     /// Adds to a list.
     void add(const Json& item);
 
-    /// On one line.
+    /// The serialized value, on one line.
     const std::string& text() const { return text_; }
 
 private:
@@ -70,7 +71,7 @@ struct Json::Member {
     Json value;
 };
 
-/// A list of what `json_of` makes of each item.
+/// Builds a JSON list by applying `json_of` to each item.
 template <class Items, class JsonOf>
 Json json_list(const Items& items, const JsonOf& json_of) {
     Json list = Json::list();
@@ -78,7 +79,7 @@ Json json_list(const Items& items, const JsonOf& json_of) {
     return list;
 }
 
-/// Indented by two spaces a level, ending in a newline.
+/// Pretty-prints a document with an indent of two spaces and a final newline.
 std::string json_text(const Json& document);
 
 }  // namespace redeliver::reports

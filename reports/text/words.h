@@ -6,7 +6,7 @@
 
 #include "sim/words.h"
 
-/// Numbers and times as people read them. Times of this kind are never parsed again.
+/// Formats numbers and times for people to read. These times are for display, and are never parsed.
 namespace redeliver::reports {
 
 using sim::counted;
@@ -16,10 +16,10 @@ using sim::moment;
 using sim::ordinal;
 using sim::Precision;
 
-/// 16 hexadecimal digits.
+/// Formats a fingerprint as 16 hexadecimal digits.
 std::string fingerprint_text(std::uint64_t fingerprint);
 
-/// One argument as a POSIX shell reads it back: quoted unless it is plain.
+/// Quotes an argument for a POSIX shell, unless it has only safe characters.
 std::string shell_word(std::string_view argument);
 
 }  // namespace redeliver::reports
