@@ -1,4 +1,4 @@
-// How connections end, and what stands between nodes.
+// How connections are closed, reset and lost, and how partitions and delays affect them.
 
 #include <algorithm>
 
@@ -67,7 +67,7 @@ void Network::client_crashed(std::uint32_t index, CrashOf of) {
 }
 
 void Network::server_lost(NodeId node, CrashOf of) {
-    // Requests of sessions that their clients have left are there too: they would stay for ever.
+    // The server also holds requests of closed sessions. Release them too, or they would leak.
     for (const auto& slot : exchanges_) {
         Exchange& exchange = *slot;
         if (exchange.server != node || exchange.place != Place::at_server) continue;
@@ -93,7 +93,7 @@ bool Network::reset_node(NodeId node) {
                                                ConnectionReset{.server = connection.server});
         if (Exchange* const current = connection.current) {
             current->trouble = reset;
-            // A kernel that is told of a reset throws away what was still to be read.
+            // On a TCP reset, the kernel discards the data that the client has not read.
             if (current->place == Place::to_client) put(*current, Place::gone);
         }
         for (Exchange* const exchange : connection.pipelined) {
@@ -138,7 +138,7 @@ void Network::lose_client_end(std::uint32_t index, StepNumber because) {
     if (exchange.waiting == nullptr || exchange.has_arrived) return;
     exchange.was_reset = true;
     exchange.trouble = because;
-    // The answer that is on the wire reaches a machine that knows no such connection.
+    // A reply in flight is lost, because the client's machine no longer has this connection.
     if (exchange.place == Place::to_client) put(exchange, Place::gone);
     world_.signal(*exchange.waiting);
 }
@@ -161,7 +161,7 @@ void Network::tell_server_gone(std::uint32_t connection, SessionNumber session) 
     Connection& link = *connections_[connection];
     if (wall_met(link.server, link.client) != nullptr) return;
     Instant arrival = world_.now() + farewell_latency(link);
-    if (link.session == session) {  // Answers that are on the wire already come first.
+    if (link.session == session) {  // The close arrives after the replies in flight.
         arrival = std::max(arrival, link.last_reply_arrival);
         link.last_reply_arrival = arrival;
     }

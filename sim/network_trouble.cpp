@@ -1,5 +1,5 @@
-// A request that a fault aims at, that finds no connection or meets an obstacle, or whose answer
-// stays away.
+// The rare paths of a request: a fault is waiting for it, its connection is closed, it meets a
+// partition or a delay, or its reply never comes. network.cpp has the common path.
 
 #include <algorithm>
 
@@ -17,7 +17,8 @@ namespace redeliver::sim {
             : no_fault;
     if (!at(to.connection).is_open && !reconnect(self, to, address)) return {};
     Exchange& exchange = allocate(at(to.connection), address);
-    // Who borrows the connection of another node may end, or go on, while that does not.
+    // A process that uses another node's connection can crash or pause apart from that node, so
+    // its request takes the careful path too.
     exchange.is_aimed_at = is_aimed_at || exchange.client != self.node_;
     exchange.is_dropped = dropped_by != no_fault;
     exchange.dropped_by = dropped_by;
@@ -51,7 +52,7 @@ void Network::open(Connection& connection) {
     connection.is_open = true;
     connection.loses_requests = connection.loses_replies = false;
     connection.session = next_session_++;
-    // Order holds within one session: what an earlier one still has on the wire delays nothing.
+    // Messages keep their order only within a session, so those of an old one delay nothing.
     connection.last_request_arrival = connection.last_reply_arrival = {};
     ++connection.opened;
     connection.client_node = &world_.node(connection.client);
@@ -111,7 +112,7 @@ bool Network::holds_up_request(Exchange& exchange) {
     const FaultInjector::Injection injected = world_.injector().inject_at_server(
         exchange.address, exchange.client, exchange.server, Point::before_apply);
     world_.injector().apply_pending();
-    if (exchange.place != Place::to_server) return true;  // The fault cut it off.
+    if (exchange.place != Place::to_server) return true;  // A fault has ended the request.
     if (reached_dead_end(exchange)) return ends_here();
     if (!injected.drops_message()) return postpones_for_pause(id, exchange.server);
     world_.injector().table().note_effect(injected.dropped_by);
@@ -185,7 +186,7 @@ void Network::swallow(Exchange& exchange, Swallowed what, StepNumber because) {
 Fate Network::conclude_at_risk(Process& self, Exchange& exchange) {
     exchange.waiting = nullptr;
     const Fate fate = exchange.has_arrived && !self.dying_ ? Fate::arrived : Fate::lost;
-    if (!self.dying_) {  // Else the trial is over.
+    if (!self.dying_) {  // A dying process records nothing.
         world_.loop().agenda().cancel(exchange.deadline);
         if (fate == Fate::arrived) {
             world_.injector().inject_in_process(self, exchange.address, Point::after_reply);

@@ -44,12 +44,12 @@ using scenarios::Scenario;
 using scenarios::TrialResult;
 using scenarios::TrialRunner;
 
-/// Plain text: it ends up in logs and in XML.
+/// The text has no colours or Unicode, because it ends up in logs and in XML.
 const reports::Look plain = {.charset = reports::Charset::ascii, .width = 110};
 
 CheckResult fails(std::string text) { return {.holds = false, .text = std::move(text)}; }
 
-/// A broken promise, and how many of what was tried break it.
+/// A violated promise. `extent` says how many of the trials violate it.
 struct Found {
     Case broken;
     std::string promise;
@@ -79,7 +79,7 @@ public:
         return {};
     }
 
-    /// The calm trial comes last as well: then it has to be what it was.
+    /// Runs the baseline again, and returns an error if it differs from the first run.
     std::optional<std::string> changed_meanwhile() {
         if (run_calmly().fingerprint == fingerprint_) return {};
         return "the system is not deterministic: two runs of the same trial differ. Look for state "
@@ -106,7 +106,7 @@ public:
         }
     }
 
-    /// Every single one at every step, or every two of them.
+    /// Tries every single fault at every step, or every pair if `at_once` is 2.
     void faults(const std::vector<scenarios::FaultVariant>& variants, std::uint32_t at_once) {
         const auto strategy =
             scenarios::enumerate(story_, {.faults = at_once, .seed = 1, .variants = variants});
@@ -119,7 +119,7 @@ public:
         for (const scenarios::ExploredPromise& promise : all.promises) {
             if (promise.held + promise.violated > 0) tested_.emplace_back(promise.name);
             if (!promise.first) continue;
-            // Of a single fault less has to be taken away than of a whole plan.
+            // Prefer this finding to one of a random seed: it has fewer faults to shrink.
             const bool is_simpler = !found_ || found_->promise == promise.name;
             if (!is_simpler || (found_ && found_->broken.plan.faults.size() <= 1)) continue;
             const scenarios::Finding& first = *promise.first;
@@ -132,7 +132,7 @@ public:
         }
     }
 
-    /// A promise whose events never occurred shows nothing.
+    /// Returns an error for a required promise that no trial has tested.
     std::optional<std::string> never_tested() const {
         for (const std::string& promise : story_.expect.holds)
             if (std::ranges::count(tested_, promise) == 0) {
@@ -147,7 +147,7 @@ public:
 
     bool has_faults() const { return has_faults_; }
     const std::optional<Found>& found() const { return found_; }
-    /// Why what holds shows less than it seems to: such trials are judged by nobody.
+    /// Why a pass would prove too little: no fault has fired, or a trial has no verdict.
     const std::optional<std::string>& trouble() const { return trouble_; }
 
     std::string tell(scenarios::Simplify simplify) {
@@ -208,13 +208,13 @@ private:
     TrialRunner runner_;
     std::uint64_t fingerprint_ = 0;
     std::vector<std::string> tested_;
-    std::map<std::string, std::string, std::less<>> why_not_;  // Of promises that no trial tried.
+    std::map<std::string, std::string, std::less<>> why_not_;  // Why a promise is untested.
     std::optional<Found> found_;
     std::optional<std::string> trouble_;
     bool has_faults_ = true;
 };
 
-/// The kind that is called so. `said_to` is the member function that was given the name.
+/// Finds a kind of fault by its name. The error names `said_to`, the function that got it.
 scenarios::FaultVariant variant_named(const std::string& name, const Scenario& story,
                                       std::string_view said_to) {
     std::vector<std::string_view> names;
@@ -292,7 +292,7 @@ CheckResult Check::run() const try {
     }
     Scenario story = kind_.story().value();
     scenarios::apply_settings(story, settings_);
-    // What is wrong with the call itself is thrown where it was made.
+    // A wrong name of a fault must throw in the caller, and not in the child process.
     for (const std::string& fault : left_out_) variant_named(fault, story, "without");
     for (const std::string& fault : pairs_) variant_named(fault, story, "every_pair_of");
     if (!own::can_run_apart()) return run_here(story);
@@ -320,7 +320,7 @@ CheckResult Check::run() const try {
 CheckResult Check::run_here(const Scenario& story) const try {
     const own::Watchdog watchdog;
     const std::string name(kind_.name());
-    // That nobody throws is promised always.
+    // Every system has the promise `nobody_throws`, so one promise means none of its own.
     if (kind_.promises().size() < 2)
         return fails(name + " declares no promise, so there is nothing to test");
     if (draw_messages(story, 1).empty())

@@ -12,7 +12,7 @@
 
 namespace redeliver {
 
-/// What came of a check. Where something is wrong, `text` says what, why, and how to see it again.
+/// The result of a check. For a failure, `text` says what is wrong, why, and how to replay it.
 struct CheckResult {
     bool holds = true;
     std::string text;
@@ -46,34 +46,33 @@ private:
     std::string replay_arguments_;
 };
 
-/// Tries a system of one's own: first without any fault, then with what it is told to. The first
-/// promise that breaks is made small and explained.
+/// Tests a user's system: first without faults, and then with the faults that you choose here. The
+/// first violation is shrunk and explained.
 ///
-/// All of it runs in a process of its own, so that code that crashes, hangs or keeps something in a
-/// static variable leaves the test alive; under a debugger, and where the program has other
-/// threads, in this one.
+/// The trials run in a child process, so the test survives code that crashes, hangs or keeps state
+/// in a static variable. They run in this process under a debugger, or if it has other threads.
 ///
-/// `REDELIVER_OUT` names the folder for cases and pages, the current one otherwise. With
-/// `REDELIVER_CASE=FILE` nothing is searched: the trial of that case runs once, in this process and
-/// on this thread, so that breakpoints are met.
+/// `REDELIVER_OUT` names the folder for cases and pages, which is the current one by default. With
+/// `REDELIVER_CASE=FILE`, only the trial of that case runs, on this thread, so breakpoints work.
 class Check {
 public:
     explicit Check(const own::OwnKind& kind) : kind_(kind) {}
 
-    /// So many, each with faults of its own; 100 unless told otherwise.
+    /// Sets the number of trials with random faults. The default is 100.
     Check& seeds(std::uint64_t count);
-    /// Every kind of fault at every step of one trial, one at a time.
+    /// Also tries every kind of fault at every step, each in a trial of its own.
     Check& every_single_fault();
-    /// Every pair of faults of these kinds, at every two steps: many trials, so few kinds.
+    /// Also tries every pair of these faults. That takes many trials, so name few kinds.
     Check& every_pair_of(std::vector<std::string> faults);
     /// Leaves out a kind of fault, by the name that `explore --only` has for it. Call it for each
     /// that your system does not promise to survive.
     Check& without(std::string fault);
-    /// As on the command line: `idle_threshold=5m`.
+    /// Changes a setting, as `--set` does: `idle_threshold=5m`.
     Check& set(std::string setting);
-    /// Of its files and of the command that replays them; a test is named by itself.
+    /// Sets the name of the saved files, and the command that replays them. EXPECT_REDELIVER does
+    /// so.
     Check& named(std::string name, std::string replay);
-    /// Asks after every trial whether an expectation within the code under test has failed.
+    /// Calls `has_failed` after every trial, to learn if an `EXPECT_…` in your code has failed.
     Check& heeding(std::function<bool()> has_failed);
 
     CheckResult run() const;
@@ -82,7 +81,7 @@ public:
     TrialVerdicts run_seed(std::uint64_t seed) const;
 
 private:
-    /// In this process.
+    /// Runs the check in this process.
     CheckResult run_here(const scenarios::Scenario& story) const;
 
     const own::OwnKind& kind_;
@@ -98,7 +97,7 @@ private:
 
 namespace own {
 
-/// The kind that stands for a class, made known to whoever reads files.
+/// Returns the kind of system for a class, and registers it so that stories can name it.
 template <class S>
 OwnKind& kind_for() {
     static OwnKind& kind = [&]() -> OwnKind& {
