@@ -97,7 +97,7 @@ private:
         return all;
     }
 
-    scenarios::Workforce workforce() {
+    scenarios::SweepThreads workforce() {
         return {.jobs = system_of(grid_.story()).runs_in_threads() ? options_.jobs : 1,
                 .progress = [this] { progress_.update(++done_); },
                 .attend =
@@ -133,7 +133,7 @@ private:
                           0, streams_.err_look, streams_.err);
         progress.begin("checking the candidates");
         std::atomic<std::uint64_t> done = 0;
-        scenarios::Workforce checkers = workforce();
+        scenarios::SweepThreads checkers = workforce();
         checkers.progress = [&] { progress.update(++done); };
         scenarios::Recommendation choice = recommend(grid_, swept.table,
                                                      {.wishes = options_.wishes,

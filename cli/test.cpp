@@ -171,7 +171,7 @@ private:
                 words_.notes.push_back("the last output of the services is in " +
                                        first.parent_path().string());
             });
-        std::vector<reports::ToldFinding> examples;
+        std::vector<reports::FindingReport> examples;
         writing.attempt([&] { examples = files_.keep_examples(campaign.examples, result_); });
         if (result_.stored) keep_evidence(*result_.stored);
         if (options_.shard && !files_.are_for_review() && !result_.survey)
@@ -201,7 +201,7 @@ private:
     }
 
     reports::WorkerRun whole_run(const tester::CampaignResult& campaign,
-                                 const std::vector<reports::ToldFinding>& examples) const {
+                                 const std::vector<reports::FindingReport>& examples) const {
         return {.result = campaign,
                 .words = words_,
                 .worker = files_.worker_line(),
@@ -212,14 +212,14 @@ private:
     }
 
     void keep_shard(const tester::CampaignResult& campaign,
-                    const std::vector<reports::ToldFinding>& examples) const {
+                    const std::vector<reports::FindingReport>& examples) const {
         write_test_shard(options_, whole_run(campaign, examples),
                          result_.failure ? result_.failure->what() : "");
     }
 
     /// A run without findings needs no output folder, so a failure to write is only a note.
     void keep_reports(const tester::CampaignResult& campaign,
-                      const std::vector<reports::ToldFinding>& examples) try {
+                      const std::vector<reports::FindingReport>& examples) try {
         words_.index_page = files_.keep_reports(whole_run(campaign, examples));
     } catch (const OutputError& error) {
         words_.notes.push_back(
@@ -299,7 +299,7 @@ private:
     Streams& streams_;
     TestDisplay& display_;
     reports::CampaignWords words_{result_.summary};
-    std::vector<reports::ToldFinding> findings_;
+    std::vector<reports::FindingReport> findings_;
 };
 
 }  // namespace

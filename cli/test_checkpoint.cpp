@@ -53,7 +53,7 @@ void TestCheckpoint::save_evidence(const tester::Result& result, const fs::path&
 }
 
 void TestCheckpoint::add_findings(const tester::Result& result,
-                                  std::vector<reports::ToldFinding>& told) {
+                                  std::vector<reports::FindingReport>& told) {
     if (!result.campaign) return;
     for (const tester::Finding& finding : result.campaign->findings) {
         const FindingKey key = {result.setup.operation.label, finding.breach.promise,
@@ -69,7 +69,7 @@ void TestCheckpoint::write_reports() {
     const tester::CampaignResult& campaign = last_.campaign ? *last_.campaign : none;
     reports::CampaignWords words{last_.summary};
     if (last_.campaign) words.facts = reports::record_facts(campaign);
-    std::vector<reports::ToldFinding> findings;
+    std::vector<reports::FindingReport> findings;
     if (!last_.survey) add_findings(last_, findings);
     for (std::size_t i = 0; last_.survey && i < last_.operations.size(); ++i) {
         words.operations.push_back(

@@ -32,7 +32,7 @@ public:
 private:
     using FindingKey = std::tuple<std::string, tester::Promise, std::vector<tester::PlannedFault>>;
 
-    void add_findings(const tester::Result& result, std::vector<reports::ToldFinding>& told);
+    void add_findings(const tester::Result& result, std::vector<reports::FindingReport>& told);
     void save_evidence(const tester::Result& result, const std::filesystem::path& folder);
     void write_reports();
 
@@ -43,7 +43,7 @@ private:
     /// while the final report writes its copies.
     TestOptions own_options_;
     WorkerFiles own_files_{own_options_, files_};
-    std::map<FindingKey, reports::ToldFinding> saved_;
+    std::map<FindingKey, reports::FindingReport> saved_;
     std::set<std::shared_ptr<const tester::StoredRun>> saved_evidence_;
     tester::Result last_;
 };

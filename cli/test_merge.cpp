@@ -101,13 +101,13 @@ std::vector<FoundShard> read_all_shards(const std::vector<fs::path>& files) {
 
 /// Finds the files of the chosen findings or examples on this machine.
 std::vector<ShardFinding> located(const std::vector<FoundShard>& shards,
-                                  std::vector<reports::ToldFinding> reports::StoredShard::*list,
+                                  std::vector<reports::FindingReport> reports::StoredShard::*list,
                                   const std::vector<tester::MergedShards::Origin>& origins,
                                   const std::vector<tester::Finding>& findings) {
     std::vector<ShardFinding> all;
     for (const auto [position, index] : origins) {
         const FoundShard& shard = shards.at(position);
-        reports::ToldFinding told = (shard.*list).at(index);
+        reports::FindingReport told = (shard.*list).at(index);
         const fs::path former_case = fs::path(shard.folder) / told.case_file;
         told.finding = &findings.at(all.size());
         for (std::string* const path : {&told.case_file, &told.page, &told.files})
@@ -160,7 +160,7 @@ ExitCode merge_tests(const std::vector<fs::path>& files, const MergeOptions& opt
     reports::CampaignWords words{merged.summary, merged_facts(shards)};
 
     const WorkerFiles out(test_options);
-    std::vector<reports::ToldFinding> findings;
+    std::vector<reports::FindingReport> findings;
     for (const ShardFinding& each :
          located(shards, &FoundShard::findings, merged.finding_origins, campaign.findings))
         findings.push_back(out.copy(each));

@@ -44,7 +44,7 @@ std::string without_shard_option(std::string typed) {
 }
 
 /// Makes the paths of a finding relative to the shard's folder, and records their checksums.
-void list_finding_files(reports::ToldFinding& told, reports::StoredShard& shard) {
+void list_finding_files(reports::FindingReport& told, reports::StoredShard& shard) {
     const auto relative = [&](const std::string& path) {
         return std::filesystem::path(path).lexically_relative(shard.folder).string();
     };
@@ -88,8 +88,8 @@ void write_test_shard(const TestOptions& options, const reports::WorkerRun& run,
                                   .facts = run.words.facts,
                                   .findings = run.findings,
                                   .examples = run.examples};
-    for (reports::ToldFinding& told : shard.findings) list_finding_files(told, shard);
-    for (reports::ToldFinding& told : shard.examples) list_finding_files(told, shard);
+    for (reports::FindingReport& told : shard.findings) list_finding_files(told, shard);
+    for (reports::FindingReport& told : shard.examples) list_finding_files(told, shard);
     const std::filesystem::path folder = std::filesystem::absolute(run.folder);
     const std::string texts = write_shard_texts(shard);
     shard.files[std::string(shard_texts_name)] = reports::shard_checksum(texts);

@@ -104,13 +104,13 @@ std::string WorkerFiles::worker_line() const {
     return command;
 }
 
-reports::ToldFinding WorkerFiles::keep(const tester::Finding& finding,
-                                       const tester::Result& result) const {
+reports::FindingReport WorkerFiles::keep(const tester::Finding& finding,
+                                         const tester::Result& result) const {
     const std::uint32_t message = finding.breach.message;
     const fs::path folder = claim_folder(reports::file_name(
         finding,
         message > 0 && !result.setup.has_own_work() ? shown_key(result.setup, message) : ""));
-    reports::ToldFinding told =
+    reports::FindingReport told =
         keep_trial(finding, result, folder.string() + ".json", (folder / "report.html").string());
     told.logs = write_logs(finding.record.logs, folder);
     if (const auto& application = finding.record.application) {
@@ -126,11 +126,11 @@ reports::ToldFinding WorkerFiles::keep(const tester::Finding& finding,
     return told;
 }
 
-std::vector<reports::ToldFinding> WorkerFiles::keep_examples(
+std::vector<reports::FindingReport> WorkerFiles::keep_examples(
     const std::vector<tester::Finding>& examples, const tester::Result& result) const {
     if (examples.empty()) return {};
     const fs::path folder = claim_folder(std::string(examples_folder));
-    std::vector<reports::ToldFinding> told;
+    std::vector<reports::FindingReport> told;
     for (const tester::Finding& example : examples) {
         const std::string stem = (folder / fmt::format("trial-{}", told.size() + 1)).string();
         told.push_back(keep_trial(example, result, stem + ".json", stem + ".html"));
@@ -138,10 +138,10 @@ std::vector<reports::ToldFinding> WorkerFiles::keep_examples(
     return told;
 }
 
-reports::ToldFinding WorkerFiles::copy(const ShardFinding& finding) const {
-    const reports::ToldFinding& from = finding.told;
+reports::FindingReport WorkerFiles::copy(const ShardFinding& finding) const {
+    const reports::FindingReport& from = finding.told;
     const fs::path folder = claim_folder(reports::file_name(*from.finding, from.key));
-    reports::ToldFinding told =
+    reports::FindingReport told =
         copy_trial(finding, folder.string() + ".json", folder / "report.html");
     // Ignore errors from here on. The verdict does not need logs or changed files, and a CI upload
     // may leave out logs and hidden files.
@@ -159,11 +159,11 @@ reports::ToldFinding WorkerFiles::copy(const ShardFinding& finding) const {
     return told;
 }
 
-std::vector<reports::ToldFinding> WorkerFiles::copy_examples(
+std::vector<reports::FindingReport> WorkerFiles::copy_examples(
     const std::vector<ShardFinding>& examples) const {
     if (examples.empty()) return {};
     const fs::path folder = claim_folder(std::string(examples_folder));
-    std::vector<reports::ToldFinding> told;
+    std::vector<reports::FindingReport> told;
     for (const ShardFinding& example : examples) {
         const std::string stem = (folder / fmt::format("trial-{}", told.size() + 1)).string();
         told.push_back(copy_trial(example, stem + ".json", stem + ".html"));
@@ -171,9 +171,9 @@ std::vector<reports::ToldFinding> WorkerFiles::copy_examples(
     return told;
 }
 
-reports::ToldFinding WorkerFiles::copy_trial(const ShardFinding& finding, std::string case_file,
-                                             std::string page) const {
-    reports::ToldFinding told = finding.told;
+reports::FindingReport WorkerFiles::copy_trial(const ShardFinding& finding, std::string case_file,
+                                               std::string page) const {
+    reports::FindingReport told = finding.told;
     told.case_file = std::move(case_file);
     told.page = std::move(page);
     told.replay = replay_line(told.case_file);
@@ -207,10 +207,10 @@ std::string WorkerFiles::keep_reports(const reports::WorkerRun& run) const {
     return (fs::path(folder_) / "report.html").lexically_normal().string();
 }
 
-reports::ToldFinding WorkerFiles::keep_trial(const tester::Finding& finding,
-                                             const tester::Result& result, std::string case_file,
-                                             std::string page) const {
-    reports::ToldFinding told = reports::in_words(finding);
+reports::FindingReport WorkerFiles::keep_trial(const tester::Finding& finding,
+                                               const tester::Result& result, std::string case_file,
+                                               std::string page) const {
+    reports::FindingReport told = reports::in_words(finding);
     told.case_file = std::move(case_file);
     told.page = std::move(page);
     told.operation = result.setup.operation.label;

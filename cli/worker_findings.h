@@ -14,7 +14,7 @@ namespace redeliver::cli {
 
 /// A finding whose files are in the folder of a shard.
 struct ShardFinding {
-    reports::ToldFinding told;
+    reports::FindingReport told;
     /// The path of its case on the shard's machine, which its page shows.
     std::string former_case;
 };
@@ -42,13 +42,13 @@ public:
     const std::string& folder() const { return folder_; }
 
     /// Writes the case, the page and the workers' logs, and says where they are.
-    reports::ToldFinding keep(const tester::Finding& finding, const tester::Result& result) const;
+    reports::FindingReport keep(const tester::Finding& finding, const tester::Result& result) const;
     /// Writes a case and a page for each example, all in one folder.
-    std::vector<reports::ToldFinding> keep_examples(const std::vector<tester::Finding>& examples,
-                                                    const tester::Result& result) const;
+    std::vector<reports::FindingReport> keep_examples(const std::vector<tester::Finding>& examples,
+                                                      const tester::Result& result) const;
     /// Like keep() and keep_examples(), but for `merge`: these copy the files that a shard wrote.
-    reports::ToldFinding copy(const ShardFinding& finding) const;
-    std::vector<reports::ToldFinding> copy_examples(
+    reports::FindingReport copy(const ShardFinding& finding) const;
+    std::vector<reports::FindingReport> copy_examples(
         const std::vector<ShardFinding>& examples) const;
     /// Writes the index page and the files for CI. Returns the path of the page.
     std::string keep_reports(const reports::WorkerRun& run) const;
@@ -58,10 +58,10 @@ public:
     std::vector<std::string> keep_logs(const Logs& logs, const std::string& name) const;
 
 private:
-    reports::ToldFinding keep_trial(const tester::Finding& finding, const tester::Result& result,
-                                    std::string case_file, std::string page) const;
-    reports::ToldFinding copy_trial(const ShardFinding& finding, std::string case_file,
-                                    std::string page) const;
+    reports::FindingReport keep_trial(const tester::Finding& finding, const tester::Result& result,
+                                      std::string case_file, std::string page) const;
+    reports::FindingReport copy_trial(const ShardFinding& finding, std::string case_file,
+                                      std::string page) const;
     std::string replay_line(const std::string& case_file) const;
     std::filesystem::path claim_folder(const std::string& name) const;
 

@@ -41,7 +41,7 @@ std::string cut_text(const StepContext& context, const Step& cut_step) {
 }
 
 /// Returns the message whose processing crashed the process, or none if the cause was different.
-Subject killer_of(const StepContext& context) {
+Subject crashing_message(const StepContext& context) {
     const Step* const cause = context.recording.find(context.step.cause);
     const bool is_work = cause != nullptr && (cause->as<WorkStarted>() != nullptr ||
                                               cause->as<WorkFinished>() != nullptr);
@@ -78,7 +78,7 @@ void crashed_line(const StepContext& context, Line& line) {
     } else {
         line.detail = is_machine ? "with what it had not flushed" : "its process dies";
     }
-    const Subject killer = killer_of(context);
+    const Subject killer = crashing_message(context);
     line.detail += killer == Subject::none ? context.by_fault()
                                            : ", killed by the work on " + context.text(killer);
 }
@@ -273,7 +273,7 @@ std::string fault_fired_sentence(const StepContext& context) {
 }
 
 std::string crashed_sentence(const StepContext& context) {
-    if (const Subject killer = killer_of(context); killer != Subject::none)
+    if (const Subject killer = crashing_message(context); killer != Subject::none)
         return fmt::format("the work on {} crashes {}", context.text(killer), context.who());
     const bool is_machine = context.payload<Crashed>().of == CrashOf::machine;
     const std::string crash = is_machine ? fmt::format("the machine of {} fails", context.who())

@@ -251,7 +251,7 @@ int wait_for(pid_t child) {
 
 }  // namespace
 
-bool can_run_apart() {
+bool can_use_subprocess() {
     std::ifstream status("/proc/self/status");
     for (std::string line; std::getline(status, line);)
         if (line.starts_with("TracerPid:") && line.find_first_of("123456789") != std::string::npos)
@@ -261,7 +261,8 @@ bool can_run_apart() {
     return !error && std::distance(begin(threads), end(threads)) == 1;
 }
 
-Apart run_apart(const std::function<std::string()>& work, const std::function<bool()>& has_failed) {
+SubprocessResult run_in_subprocess(const std::function<std::string()>& work,
+                                   const std::function<bool()>& has_failed) {
     const Shared shared;
     Pipe answer;
     Pipe errors;
@@ -272,7 +273,7 @@ Apart run_apart(const std::function<std::string()>& work, const std::function<bo
     }
     answer.close_writing();
     errors.close_writing();
-    Apart apart;
+    SubprocessResult apart;
     std::string said;
     read_all(answer.reading(), apart.text, errors.reading(), said);
     const int status = wait_for(child);

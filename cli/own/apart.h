@@ -20,8 +20,8 @@ struct Death {
     bool is_explained = false;  ///< True if redeliver ended the child itself, after printing why.
 };
 
-/// The result of `run_apart`.
-struct Apart {
+/// The result of `run_in_subprocess`.
+struct SubprocessResult {
     std::string text;            ///< What `work` returned. `work` must not return "".
     std::optional<Death> death;  ///< Set, instead of `text`, if the child died.
     std::uint64_t trials = 0;    ///< How many trials were started.
@@ -30,11 +30,12 @@ struct Apart {
 };
 
 /// False under a debugger, and if other threads are running, because fork() would not copy them.
-bool can_run_apart();
+bool can_use_subprocess();
 
 /// Runs `work` in a child process. `has_failed` returns whether one of the test's own assertions
 /// has failed. It may be empty.
-Apart run_apart(const std::function<std::string()>& work, const std::function<bool()>& has_failed);
+SubprocessResult run_in_subprocess(const std::function<std::string()>& work,
+                                   const std::function<bool()>& has_failed);
 
 /// Runs `work` again in a child process, up to the start of trial `number` (counted from 1).
 /// Returns the text of a case file that replays that trial, or "" if `work` does not get that far.

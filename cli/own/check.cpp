@@ -295,7 +295,7 @@ CheckResult Check::run() const try {
     // A wrong name of a fault must throw in the caller, and not in the child process.
     for (const std::string& fault : left_out_) variant_named(fault, story, "without");
     for (const std::string& fault : pairs_) variant_named(fault, story, "every_pair_of");
-    if (!own::can_run_apart()) return run_here(story);
+    if (!own::can_use_subprocess()) return run_here(story);
 
     constexpr char holds = '+';
     constexpr char breaks = '-';
@@ -303,7 +303,7 @@ CheckResult Check::run() const try {
         const CheckResult result = run_here(story);
         return (result.holds ? holds : breaks) + result.text;
     };
-    const own::Apart apart = own::run_apart(work, has_failed_);
+    const own::SubprocessResult apart = own::run_in_subprocess(work, has_failed_);
     const std::string name = name_.empty() ? std::string(kind_.name()) : name_;
     const std::string& replay = replay_.empty() ? name : replay_;
     if (apart.death)

@@ -25,8 +25,8 @@ using scenarios::MoveKind;
 /// The most candidates to try while shrinking a case. Each costs a fork and a trial.
 constexpr int most_tries = 100;
 
-Apart run_once(const Case& dying) {
-    return run_apart(
+SubprocessResult run_once(const Case& dying) {
+    return run_in_subprocess(
         [&] {
             const Watchdog watchdog;
             scenarios::TrialRunner runner;
@@ -40,7 +40,7 @@ Apart run_once(const Case& dying) {
 /// in the same actor.
 Case least_of(const Case& dying, const Death& death) {
     const auto still_dies = [&](const Case& candidate) {
-        const Apart apart = run_once(candidate);
+        const SubprocessResult apart = run_once(candidate);
         return apart.death && apart.death->how == death.how && apart.death->who == death.who;
     };
     if (death.is_explained) {

@@ -39,7 +39,7 @@ const json::Value* value_at(const json::Value& story, std::string path) {
 
 /// Whether a setting is worth comparing. Names, and settings that only say how the story is tested
 /// and checked, are not.
-bool is_about_the_trial(std::string_view path) {
+bool is_worth_comparing(std::string_view path) {
     return !path.ends_with(".name") &&
            std::ranges::none_of(
                std::vector<std::string_view>{"expect.", "schedule.", "seeds", "faults.absent",
@@ -113,7 +113,7 @@ std::vector<std::string> settings_without_effect(const Scenario& story, const Sc
     for (const Setting& setting : system_of(story).settings(story)) {
         const json::Value* const now = value_at(has, setting.path);
         const json::Value* const before = value_at(usual, setting.path);
-        if (now == nullptr || before == nullptr || !is_about_the_trial(setting.path)) continue;
+        if (now == nullptr || before == nullptr || !is_worth_comparing(setting.path)) continue;
         if (setting.role == Setting::Role::limit_of_promise) continue;
         if (json::print(*now) == json::print(*before)) continue;
         if (is_about_unused_generator(story, setting.path)) continue;

@@ -40,7 +40,7 @@ constexpr Duration fault_sooner_or_later = std::chrono::seconds{2};
 constexpr std::uint64_t first_seed = 1'000'000'007;
 
 /// A change is rejected if it multiplies the longest wait by more than this.
-constexpr std::int64_t most_patience = 3;
+constexpr std::int64_t max_wait_factor = 3;
 
 void move_instants(Plan& plan, std::uint64_t seed) {
     const auto drawn = [&](std::uint64_t what, Duration most) {
@@ -84,7 +84,7 @@ std::string slower_text(const Price& price) {
 bool is_much_slower(const Price& price) {
     const auto before = price.before.waits.percentile(100);
     const auto after = price.after.waits.percentile(100);
-    return before && (!after || *after > *before * most_patience);
+    return before && (!after || *after > *before * max_wait_factor);
 }
 
 }  // namespace

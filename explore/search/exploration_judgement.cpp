@@ -16,9 +16,9 @@ using sim::counted;
 using sim::grouped;
 
 /// Builds an ExplorationJudgement: collects the sentences and keeps the worst outcome.
-class Bench {
+class JudgementBuilder {
 public:
-    Bench(const Scenario& story, const Exploration& result, std::uint64_t minimum_hits)
+    JudgementBuilder(const Scenario& story, const Exploration& result, std::uint64_t minimum_hits)
         : story_(story), result_(result), minimum_hits_(minimum_hits) {}
 
     ExplorationJudgement judge(FaultChoice faults) {
@@ -131,7 +131,7 @@ private:
 
 ExplorationJudgement judge(const Scenario& story, const Exploration& result,
                            std::uint64_t minimum_hits, FaultChoice faults) {
-    ExplorationJudgement judgement = Bench(story, result, minimum_hits).judge(faults);
+    ExplorationJudgement judgement = JudgementBuilder(story, result, minimum_hits).judge(faults);
     for (const ExploredPromise& promise : result.promises)
         if (auto note = unlisted_promise_note(story, promise.name, promise.violated, result.tried))
             judgement.notes.push_back(*std::move(note));

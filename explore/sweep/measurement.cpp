@@ -80,8 +80,8 @@ private:
     std::vector<Measurement>& each_;
 };
 
-void run_seeds(TrialRunner& runner, Scenario story, const Seeds& seeds, const Workforce& workforce,
-               Level level,
+void run_seeds(TrialRunner& runner, Scenario story, const Seeds& seeds,
+               const SweepThreads& workforce, Level level,
                const std::function<void(std::uint64_t seed, const TrialResult& result,
                                         const properties::Strain& seen)>& told) {
     const AddressBook book = survey(runner, story);
@@ -155,7 +155,7 @@ Reading reading_of(const Measurement& measurement, Measure measure) {
 }
 
 Measured measure_all(std::size_t stories, const std::function<Scenario(std::size_t)>& story,
-                     const Seeds& seeds, const Workforce& workforce, Level level) {
+                     const Seeds& seeds, const SweepThreads& workforce, Level level) {
     const auto turns =
         static_cast<std::size_t>((seeds.count + seeds_per_turn - 1) / seeds_per_turn);
     Measured measured;

@@ -99,7 +99,8 @@ struct Measured {
 /// seeds before any gets more, so an interrupted run covers them evenly. With Level::ledger, the
 /// promises are checked too.
 Measured measure_all(std::size_t stories, const std::function<Scenario(std::size_t)>& story,
-                     const Seeds& seeds, const Workforce& workforce, Level level = Level::outcomes);
+                     const Seeds& seeds, const SweepThreads& workforce,
+                     Level level = Level::outcomes);
 
 /// The number of messages in one trial of the story, at least 1.
 std::uint64_t message_count(const Scenario& story);

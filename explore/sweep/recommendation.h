@@ -49,7 +49,7 @@ struct RecommendationOptions {
     std::vector<Wish> wishes;
     std::vector<FaultVariant> left_out;  ///< Faults that the design need not survive.
     Seeds seeds;                         ///< The seeds that the result table was measured with.
-    Workforce workforce;
+    SweepThreads workforce;
 };
 
 /// Finds the combinations of a measured grid that meet every condition, the cheapest first. Cost is

@@ -6,7 +6,7 @@
 
 namespace redeliver::scenarios {
 
-bool run_side_by_side(std::size_t count, const Workforce& workforce,
+bool run_side_by_side(std::size_t count, const SweepThreads& workforce,
                       const std::function<void(TrialRunner& runner, std::size_t number)>& piece) {
     std::vector<TrialRunner> runners(workforce.jobs);
     for (TrialRunner& runner : runners) runner.attend(workforce.attend);

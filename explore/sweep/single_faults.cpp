@@ -36,7 +36,7 @@ std::vector<FaultVariant> variants_without(const Scenario& story,
 
 SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& wishes,
                                const std::vector<FaultVariant>& variants,
-                               const Workforce& workforce) {
+                               const SweepThreads& workforce) {
     SingleFaults singles;
     if (variants.empty()) return singles;  // To `enumerate`, an empty list means all variants.
     Scenario small = story;

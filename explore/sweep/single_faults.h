@@ -42,6 +42,6 @@ std::vector<FaultVariant> variants_without(const Scenario& story,
 /// Tries these kinds of fault at every step of a few messages of a story. Throws Interrupted.
 SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& wishes,
                                const std::vector<FaultVariant>& variants,
-                               const Workforce& workforce);
+                               const SweepThreads& workforce);
 
 }  // namespace redeliver::scenarios

@@ -89,10 +89,10 @@ private:
 
 /// Passes a snapshot of the tables to `show` at step `from`, and then at each step up to `last` at
 /// which the servers' change counter has moved.
-class Filmer final : public sim::StepSink {
+class SnapshotStreamer final : public sim::StepSink {
 public:
-    Filmer(Deployment& deployment, sim::StepNumber from, sim::StepNumber last,
-           const std::function<bool(const StateSnapshot&)>& show)
+    SnapshotStreamer(Deployment& deployment, sim::StepNumber from, sim::StepNumber last,
+                     const std::function<bool(const StateSnapshot&)>& show)
         : deployment_(deployment), from_(from), last_(last), show_(show) {}
 
     void observe(const sim::Step& step) override {
@@ -112,10 +112,10 @@ private:
 };
 
 /// Copies the tables at two steps.
-class Photographer final : public sim::StepSink {
+class SnapshotTaker final : public sim::StepSink {
 public:
-    Photographer(Deployment& deployment, sim::StepNumber before, sim::StepNumber after,
-                 StateChange& change)
+    SnapshotTaker(Deployment& deployment, sim::StepNumber before, sim::StepNumber after,
+                  StateChange& change)
         : deployment_(deployment), before_(before), after_(after), change_(change) {}
 
     void observe(const sim::Step& step) override {
@@ -278,7 +278,7 @@ std::optional<StateChange> TrialRunner::state_at(const Scenario& scenario, const
     if (!before) return {};
     StateChange change;
     const auto deployment = kept_->deploy(scenario, plan, seed);
-    Photographer photographer(*deployment, *before, step, change);
+    SnapshotTaker photographer(*deployment, *before, step, change);
     if (*before == sim::no_step) change.before = deployment->snapshot(sim::no_step, {});
     watch(*deployment, scenario, plan, photographer);
     change.texts = texts_of(scenario, deployment->world());
@@ -313,7 +313,7 @@ void TrialRunner::visit_states(const Scenario& scenario, const Plan& plan, std::
         first <= 1 ? sim::no_step : before_change(scenario, plan, seed, first).value_or(first);
     const auto deployment = kept_->deploy(scenario, plan, seed);
     if (from == sim::no_step && !visit(deployment->snapshot(sim::no_step, {}))) return;
-    Filmer filmer(*deployment, from, last, visit);
+    SnapshotStreamer filmer(*deployment, from, last, visit);
     watch(*deployment, scenario, plan, filmer);
 }
 

@@ -13,21 +13,22 @@ namespace redeliver::properties {
 /// that it handles. This concept tests for that overload, so a caller that knows the payload type
 /// can call the observer without a dispatch at run time.
 template <class Observer, class P>
-concept Heeds = requires(Observer& observer, const sim::Step& step, const P& what) {
+concept Handles = requires(Observer& observer, const sim::Step& step, const P& what) {
     observer.on(step, what);
 };
 
 /// Passes the step to the observer. Does nothing if the observer has no `on` for this kind.
 template <class Observer, sim::Payload P>
 void show(Observer& observer, const sim::Step& step, const P& what) {
-    if constexpr (Heeds<Observer, P>) observer.on(step, what);
+    if constexpr (Handles<Observer, P>) observer.on(step, what);
 }
 
 /// A compile-time list of step kinds, given by their payload types.
 template <sim::Payload... P>
 struct Kinds {
     template <class Observer>
-    static constexpr sim::KindMask heeded_by = ((Heeds<Observer, P> ? sim::kinds_of<P> : 0) | ...);
+    static constexpr sim::KindMask heeded_by = ((Handles<Observer, P> ? sim::kinds_of<P> : 0) |
+                                                ...);
 
     /// The type `std::tuple<Each<P1>, Each<P2>, ...>`, with one element for each kind.
     template <template <class> class Each>
@@ -42,7 +43,7 @@ struct Kinds {
 private:
     template <class One, class Observer>
     static bool show_as(Observer& observer, const sim::Step& step) {
-        if (!Heeds<Observer, One> || step.kind != One::kind) return false;
+        if (!Handles<Observer, One> || step.kind != One::kind) return false;
         properties::show(observer, step, *step.as<One>());
         return true;
     }

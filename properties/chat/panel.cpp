@@ -30,9 +30,9 @@ constexpr sim::KindMask heeded_besides_poison(std::type_identity<std::tuple<Each
 }  // namespace
 
 /// Owns the promises, and the sinks that pass each kind of step to all observers.
-class Panel::Seats {
+class Panel::Dispatcher {
 public:
-    Seats(Panel& panel, const Terms& terms)
+    Dispatcher(Panel& panel, const Terms& terms)
         : panel_(panel),
           promises_(each_made_of(std::type_identity<Promises>{}, terms)),
           by_place_(std::apply([](auto&... each) { return ByPlace{&each...}; }, promises_)),
@@ -57,19 +57,19 @@ private:
     /// The sink for one kind of step. Each observer does little work per step, so all their
     /// handlers are inlined into this one `observe` function.
     template <class P>
-    class Usher final : public sim::StepSink {
+    class KindSink final : public sim::StepSink {
     public:
         static constexpr sim::KindMask kind = sim::kinds_of<P>;
 
-        explicit Usher(Seats& seats) : seats_(seats) {}
+        explicit KindSink(Dispatcher& seats) : seats_(seats) {}
         [[gnu::flatten]] void observe(const sim::Step& step) override {
             seats_.show_all(step, *step.as<P>());
         }
 
     private:
-        Seats& seats_;
+        Dispatcher& seats_;
     };
-    using Ushers = JudgedKinds::Tuple<Usher>;
+    using Ushers = JudgedKinds::Tuple<KindSink>;
     using ByPlace = std::array<Property*, std::tuple_size_v<Promises>>;
 
     template <class P>
@@ -105,7 +105,7 @@ Panel::Panel(const Terms& terms) {
     Terms shared = terms;
     shared.streams = &ledger_.streams();
     shared.places = &places_;
-    seats_ = std::make_unique<Seats>(*this, shared);
+    seats_ = std::make_unique<Dispatcher>(*this, shared);
 }
 
 Panel::~Panel() = default;

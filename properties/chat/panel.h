@@ -37,12 +37,12 @@ public:
     Verdict conclude(std::size_t promise, sim::Ending ending);
 
 private:
-    class Seats;
+    class Dispatcher;
 
     RunPlaces places_;
     Ledger ledger_{&places_};
     RarePaths paths_{&places_, &ledger_.streams()};
-    std::unique_ptr<Seats> seats_;
+    std::unique_ptr<Dispatcher> seats_;
 };
 
 }  // namespace redeliver::properties

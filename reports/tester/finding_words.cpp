@@ -328,21 +328,21 @@ std::string cause_of(const tester::Finding& finding) {
     return text;
 }
 
-ToldFinding in_words(const tester::Finding& finding) {
-    ToldFinding told = {.finding = &finding,
-                        .sentence = sentence(finding),
-                        .damage = horizon_warning(finding) + damage_of(finding),
-                        .when = when_of(finding),
-                        .is_in_library = finding.is_in_library(),
-                        .holds_all = finding.window.holds_all,
-                        .why_no_source = why_no_source(finding),
-                        .rows = row_lines(finding, Cells::all),
-                        .short_rows = row_lines(finding, Cells::telling),
-                        .race_steps = race_step_lines(finding.record),
-                        .race_endings = race_ending_lines(finding.record),
-                        .questions = doubts_about(finding),
-                        .names_place = finding.record.repeated_writes.empty() &&
-                                       !place_of(finding.breach, finding.record).empty()};
+FindingReport in_words(const tester::Finding& finding) {
+    FindingReport told = {.finding = &finding,
+                          .sentence = sentence(finding),
+                          .damage = horizon_warning(finding) + damage_of(finding),
+                          .when = when_of(finding),
+                          .is_in_library = finding.is_in_library(),
+                          .holds_all = finding.window.holds_all,
+                          .why_no_source = why_no_source(finding),
+                          .rows = row_lines(finding, Cells::all),
+                          .short_rows = row_lines(finding, Cells::telling),
+                          .race_steps = race_step_lines(finding.record),
+                          .race_endings = race_ending_lines(finding.record),
+                          .questions = doubts_about(finding),
+                          .names_place = finding.record.repeated_writes.empty() &&
+                                         !place_of(finding.breach, finding.record).empty()};
     if (const std::optional<tester::Diagnosis>& diagnosis = finding.diagnosis) {
         told.cause = diagnosis->id;
         told.title = diagnosis->title;
@@ -363,9 +363,9 @@ ToldFinding in_words(const tester::Finding& finding) {
     return told;
 }
 
-std::vector<Bug> bugs_of(const std::vector<ToldFinding>& findings) {
+std::vector<Bug> bugs_of(const std::vector<FindingReport>& findings) {
     std::vector<Bug> bugs;
-    for (const ToldFinding& told : findings) {
+    for (const FindingReport& told : findings) {
         // A service that exits or stops consuming does so whichever operation is under way.
         const bool is_about_service = !told.finding->breach.service.empty();
         const auto same = std::ranges::find_if(bugs, [&](const Bug& each) {
@@ -380,11 +380,11 @@ std::vector<Bug> bugs_of(const std::vector<ToldFinding>& findings) {
     return bugs;
 }
 
-std::string heading_text(const ToldFinding& told) {
+std::string heading_text(const FindingReport& told) {
     return told.title.empty() ? damage_text(told) : told.title;
 }
 
-std::string other_damage_text(const ToldFinding& told) {
+std::string other_damage_text(const FindingReport& told) {
     const tester::Finding& finding = *told.finding;
     return fmt::format("{} in {}{}{}: {}", info_of(finding.breach.promise).breach,
                        counted(std::max(finding.extent, 1U), "trial"),
@@ -392,7 +392,7 @@ std::string other_damage_text(const ToldFinding& told) {
                        finding.is_confirmed() ? "" : ", not confirmed", damage_text(told));
 }
 
-std::vector<std::string> other_fault_lines(const ToldFinding& told) {
+std::vector<std::string> other_fault_lines(const FindingReport& told) {
     std::vector<std::string> lines;
     for (const tester::PlannedFault& each : told.finding->other_faults) {
         std::string line = fmt::format("{}: {}", each.injected().name, each.at.name());
@@ -408,7 +408,7 @@ std::vector<std::string> other_fault_lines(const ToldFinding& told) {
     return lines;
 }
 
-std::string damage_text(const ToldFinding& told) {
+std::string damage_text(const FindingReport& told) {
     std::string text =
         told.key.empty() ? told.damage : tester::replaced(told.damage, "{key}", told.key);
     if (!told.other_keys.empty())
@@ -416,7 +416,7 @@ std::string damage_text(const ToldFinding& told) {
     return text;
 }
 
-std::vector<std::string> source_lines(const ToldFinding& told) {
+std::vector<std::string> source_lines(const FindingReport& told) {
     constexpr std::size_t longest_code = 70;
     const auto place_of = [](const tester::SourceLine& origin) {
         if (!origin.file.empty()) return fmt::format("{}:{}", origin.file, origin.line);
@@ -440,7 +440,7 @@ std::vector<std::string> source_lines(const ToldFinding& told) {
     return lines;
 }
 
-std::string also_text(const ToldFinding& told) {
+std::string also_text(const FindingReport& told) {
     const std::uint32_t extent = told.finding->extent;
     if (extent < 2) return {};
     const bool has_two_lines =
@@ -460,7 +460,7 @@ std::string repeats_text(const tester::Finding& finding) {
     return fmt::format("not confirmed in {} with fresh processes", counted(finding.tries, "trial"));
 }
 
-std::string finding_text(const ToldFinding& told) {
+std::string finding_text(const FindingReport& told) {
     const tester::Finding& finding = *told.finding;
     std::string text = told.key + told.operation;
     if (finding.extent > 0)

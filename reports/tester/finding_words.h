@@ -15,7 +15,7 @@ struct StepSource {
 };
 
 /// A finding, with the paths of its files and all the texts that reports print about it.
-struct ToldFinding {
+struct FindingReport {
     const tester::Finding* finding = nullptr;
     std::string key = {};  ///< The key of the affected message. Empty if there is none.
     std::vector<std::string> other_keys = {};
@@ -61,32 +61,32 @@ struct ToldFinding {
     bool names_place = false;
 };
 /// Builds the texts for a finding. The caller fills in the message keys and the file paths.
-ToldFinding in_words(const tester::Finding& finding);
+FindingReport in_words(const tester::Finding& finding);
 
 /// The findings that share one cause, since one bug can violate several promises. Reports show the
 /// first finding in full, and one line for each of the others.
 struct Bug {
-    const ToldFinding* first = nullptr;
-    std::vector<const ToldFinding*> others = {};
+    const FindingReport* first = nullptr;
+    std::vector<const FindingReport*> others = {};
 };
 /// Groups findings into bugs by recognised cause, service and operation. A finding without a
 /// recognised cause is a bug of its own. The exits of a service are one bug across all operations.
-std::vector<Bug> bugs_of(const std::vector<ToldFinding>& findings);
+std::vector<Bug> bugs_of(const std::vector<FindingReport>& findings);
 
 /// The title of the cause, or else the damage.
-std::string heading_text(const ToldFinding& told);
+std::string heading_text(const FindingReport& told);
 /// One line about a further finding of the same bug: `DIFFERENT in 3 trials: customers.balance is
 /// …`
-std::string other_damage_text(const ToldFinding& told);
+std::string other_damage_text(const FindingReport& told);
 /// One line for each other fault that led to the same finding: `answer lost: COMMIT in web`.
-std::vector<std::string> other_fault_lines(const ToldFinding& told);
-std::string damage_text(const ToldFinding& told);
+std::vector<std::string> other_fault_lines(const FindingReport& told);
+std::string damage_text(const FindingReport& told);
 /// One line for each step whose source location is known: `billing.py:41  db.execute("insert into
 /// payments …`
-std::vector<std::string> source_lines(const ToldFinding& told);
+std::vector<std::string> source_lines(const FindingReport& told);
 /// Says how many other faults led to the finding: `under 6 other faults between these two lines`.
 /// Empty if there were none.
-std::string also_text(const ToldFinding& told);
+std::string also_text(const FindingReport& told);
 /// Says how often the finding was reproduced: `5 of 5 times with fresh processes`.
 std::string repeats_text(const tester::Finding& finding);
 /// Describes the faults that were injected in the finding's trial.
@@ -94,7 +94,7 @@ std::string cause_of(const tester::Finding& finding);
 
 /// The whole finding on one line: `o-1 in 3 trials: its worker is killed before XACK; it is
 /// processed again; 5 of 5 times …`
-std::string finding_text(const ToldFinding& told);
+std::string finding_text(const FindingReport& told);
 
 /// The faults of a finding, and what follows from them.
 std::string sentence(const tester::Finding& finding);

@@ -171,7 +171,7 @@ void members(auto& io, StepSource& source) {
     io("library_file", source.origin.library_file);
 }
 
-void members(auto& io, ToldFinding& told) {
+void members(auto& io, FindingReport& told) {
     io("key", told.key);
     io("other_keys", told.other_keys);
     io("case", told.case_file);

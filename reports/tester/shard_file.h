@@ -34,8 +34,8 @@ struct StoredShard {
     RecordFacts facts = {};
     /// The texts for the findings and examples of `result`, in the same order. Their `finding`
     /// pointers do not point into `result`.
-    std::vector<ToldFinding> findings = {};
-    std::vector<ToldFinding> examples = {};
+    std::vector<FindingReport> findings = {};
+    std::vector<FindingReport> examples = {};
 };
 
 /// A CRC-32 as eight hexadecimal digits. It detects accidental damage, not tampering.

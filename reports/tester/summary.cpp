@@ -155,7 +155,7 @@ std::string trial_tables(const CampaignResult& result, const CampaignWords& word
 }
 
 std::string finding_lines(const Bug& bug, const Look& look) {
-    const ToldFinding& told = *bug.first;
+    const FindingReport& told = *bug.first;
     const tester::Finding& finding = *told.finding;
     std::string lines =
         "\n" + labelled(info_of(finding.breach.promise).breach, heading_text(told), look);
@@ -165,7 +165,7 @@ std::string finding_lines(const Bug& bug, const Look& look) {
     if (!told.why_no_source.empty()) lines += labelled("", "(" + told.why_no_source + ")", look);
     if (const std::string also = also_text(told); !also.empty())
         lines += labelled("also", also, look);
-    for (const ToldFinding* const other : bug.others)
+    for (const FindingReport* const other : bug.others)
         lines += labelled("also", other_damage_text(*other), look);
     if (told.output) lines += whole_lines("output", *told.output);
     lines += rows_and_questions(told, look);
@@ -398,7 +398,7 @@ std::string inferred_line(const tester::Baseline& baseline, const Look& look) {
 }
 
 std::string summary(const CampaignResult& result, const CampaignWords& words,
-                    const std::vector<ToldFinding>& findings, const Look& look) {
+                    const std::vector<FindingReport>& findings, const Look& look) {
     // A test with flows prints no fault tables here, because each operation's page has its own.
     const bool is_short =
         !words.operations.empty() ||
@@ -463,7 +463,7 @@ std::string result_text(const CampaignResult& result, const CampaignWords& words
     return verdict.empty() ? "" : shard_prefix(words) + verdict + limits_of(words);
 }
 
-std::string rows_and_questions(const ToldFinding& told, const Look& look) {
+std::string rows_and_questions(const FindingReport& told, const Look& look) {
     return fitted_lines("rows", told.short_rows, look) + whole_lines("steps", told.race_steps) +
            fitted_lines("endings", told.race_endings, look) + whole_lines("check", told.questions);
 }

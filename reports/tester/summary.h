@@ -68,7 +68,7 @@ std::string inferred_line(const tester::Baseline& baseline, const Look& look);
 
 /// The tables of faults, what was not tested, the notes, the findings and the result.
 std::string summary(const tester::CampaignResult& result, const CampaignWords& words,
-                    const std::vector<ToldFinding>& findings, const Look& look);
+                    const std::vector<FindingReport>& findings, const Look& look);
 
 std::string question_lines(const tester::Question& question, const Look& look);
 
@@ -85,7 +85,7 @@ std::string shard_prefix(const CampaignWords& words);
 std::string timeline(const tester::Record& record, const Look& look);
 
 /// The rows that differ from the baseline, and what could explain them. It may be empty.
-std::string rows_and_questions(const ToldFinding& told, const Look& look);
+std::string rows_and_questions(const FindingReport& told, const Look& look);
 
 /// How many trials a run gets, and how long they will take.
 std::string plan_line(const tester::Estimate& estimate, const Look& look);

@@ -65,7 +65,7 @@ Json json_of(const tester::Question& question) {
             {"answers", answer_lines(question)}};
 }
 
-Json json_of(const ToldFinding& told) {
+Json json_of(const FindingReport& told) {
     const tester::Finding& finding = *told.finding;
     Json json = {{"what", info_of(finding.breach.promise).breach},
                  {"sentence", told.sentence},
@@ -129,7 +129,7 @@ Json json_of(const ToldFinding& told) {
 
 std::string worker_document(const tester::CampaignResult& result, const CampaignWords& words,
                             const std::vector<std::string>& command,
-                            const std::vector<ToldFinding>& findings) {
+                            const std::vector<FindingReport>& findings) {
     const auto json_of_any = [](const auto& item) { return json_of(item); };
     Json json = {{"as_expected", words.passes},
                  {"command", command},

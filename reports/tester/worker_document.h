@@ -20,6 +20,6 @@ inline constexpr auto gap_kind_names =
 /// What `redeliver test --json` prints: docs/schemas/worker-report.schema.json describes it.
 std::string worker_document(const tester::CampaignResult& result, const CampaignWords& words,
                             const std::vector<std::string>& command,
-                            const std::vector<ToldFinding>& findings);
+                            const std::vector<FindingReport>& findings);
 
 }  // namespace redeliver::reports

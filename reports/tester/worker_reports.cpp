@@ -87,14 +87,14 @@ CellVerdict verdict_of_cell(const std::multiset<TrialOutcome>& outcomes) {
     return {TrialOutcome::as_promised, fmt::format("{} passed", outcomes.size())};
 }
 
-std::vector<const ToldFinding*> examples_in(const WorkerRun& run, const TableCell& cell) {
-    std::vector<const ToldFinding*> examples;
-    for (const ToldFinding& each : run.examples)
+std::vector<const FindingReport*> examples_in(const WorkerRun& run, const TableCell& cell) {
+    std::vector<const FindingReport*> examples;
+    for (const FindingReport& each : run.examples)
         if (tester::cell_of(each.finding->plan) == cell) examples.push_back(&each);
     return examples;
 }
 
-std::string_view violation_word(const ToldFinding& told) {
+std::string_view violation_word(const FindingReport& told) {
     return info_of(told.finding->breach.promise).breach;
 }
 
@@ -106,20 +106,20 @@ bool has_failed(const WorkerRun& run) {
 std::string run_headline(const WorkerRun& run) {
     if (!has_failed(run)) return result_text(run.result, run.words);
     std::vector<std::string_view> words;
-    for (const ToldFinding& told : run.findings)
+    for (const FindingReport& told : run.findings)
         if (told.finding->is_confirmed() && std::ranges::count(words, violation_word(told)) == 0)
             words.push_back(violation_word(told));
     return fmt::format("{}failed: {}{}{}", shard_prefix(run.words), fmt::join(words, ", "),
                        run.words.stopped.empty() ? "" : "; incomplete: ", run.words.stopped);
 }
 
-std::string advice_line(const ToldFinding& told) {
+std::string advice_line(const FindingReport& told) {
     return told.advice.empty() ? "The cause is not recognised, so there is no advice."
                                : "Advice (not tested): " + told.advice;
 }
 
 /// A finding's heading, made of its violation and its cause: `TWICE: billing is not idempotent …`
-std::string titled_word(const ToldFinding& told) {
+std::string titled_word(const FindingReport& told) {
     return fmt::format("{}{}{}", violation_word(told), told.title.empty() ? "" : ": ", told.title);
 }
 
@@ -127,7 +127,7 @@ std::string titled_word(const ToldFinding& told) {
 
 /// The link to a finding's page, relative to the index page. redeliver's own file names need no URL
 /// escaping.
-std::string page_link(const WorkerRun& run, const ToldFinding& told) {
+std::string page_link(const WorkerRun& run, const FindingReport& told) {
     namespace fs = std::filesystem;
     const fs::path folder = (fs::path(run.folder) / "").lexically_normal();
     return markup_text(fs::path(told.page).lexically_normal().lexically_relative(folder).string());
@@ -139,7 +139,7 @@ std::string lines_html(const std::vector<std::string>& lines) {
     return lines.empty() ? "" : fmt::format("<pre class=\"lines\" tabindex=\"0\">{}</pre>\n", html);
 }
 
-std::string trial_link_html(const WorkerRun& run, const ToldFinding& told) {
+std::string trial_link_html(const WorkerRun& run, const FindingReport& told) {
     if (told.page.empty()) return {};
     return fmt::format(
         "<p class=\"way\"><a class=\"button\" href=\"{}\">Open the trial</a></p>\n<p>{}</p>\n",
@@ -152,13 +152,13 @@ std::string also_html(const std::string& text, const std::string& body) {
                         : fmt::format("<details><summary>{}</summary>\n{}</details>\n", line, body);
 }
 
-std::string when_html(const ToldFinding& told) {
+std::string when_html(const FindingReport& told) {
     return fmt::format("<p><b>When</b> {}.</p>\n", markup_text(told.when)) +
            lines_html(source_lines(told));
 }
 
 std::string finding_card(const WorkerRun& run, const Bug& bug) {
-    const ToldFinding& told = *bug.first;
+    const FindingReport& told = *bug.first;
     const bool is_confirmed = told.finding->is_confirmed();
     std::string html = fmt::format(
         "<div class=\"found {0}\"><span class=\"badge {0}\">{1}</span>"
@@ -180,7 +180,7 @@ std::string finding_card(const WorkerRun& run, const Bug& bug) {
         html += lines_html(lines);
     if (const std::string also = also_text(told); !also.empty())
         html += also_html(also, lines_html(other_fault_lines(told)));
-    for (const ToldFinding* const other : bug.others)
+    for (const FindingReport* const other : bug.others)
         html += also_html(other_damage_text(*other), when_html(*other) + lines_html(other->rows) +
                                                          lines_html(other_fault_lines(*other)) +
                                                          trial_link_html(run, *other));
@@ -248,7 +248,7 @@ std::string grid_cell_html(const WorkerRun& run, const FaultGrid& grid, const Ta
     if (is_cut && verdict.outcome == TrialOutcome::as_promised)
         verdict.outcome = TrialOutcome::not_reached;
     std::string links;
-    for (const ToldFinding* const told : examples_in(run, cell))
+    for (const FindingReport* const told : examples_in(run, cell))
         links += fmt::format(" <a href=\"{}\" title=\"{}\">{}</a>", page_link(run, *told),
                              markup_text(told->sentence), violation_word(*told));
     return fmt::format("<td class=\"{}\">{}{}</td>",
@@ -295,7 +295,7 @@ std::string path_in_repository(const std::string& file) {
 
 // ------------------------------------------------------------------ JUnit
 
-JunitCase case_of_finding(const ToldFinding& told) {
+JunitCase case_of_finding(const FindingReport& told) {
     using Outcome = JunitCase::Outcome;
     JunitCase test = {.name = file_name(*told.finding, told.key),
                       .outcome = told.finding->is_confirmed() ? Outcome::failure : Outcome::error,
@@ -344,7 +344,7 @@ JunitCase case_of_cell(const WorkerRun& run, const TableCell& cell, const CellVe
                                                           : Outcome::error;
     test.type = is_failure ? "violation" : "inconclusive";
     test.message = verdict.text;
-    for (const ToldFinding* const told : examples_in(run, cell))
+    for (const FindingReport* const told : examples_in(run, cell))
         test.body.insert(test.body.end(), {{std::string(violation_word(*told)), told->sentence},
                                            {"replay", told->replay},
                                            {"page", told->page}});
@@ -409,7 +409,7 @@ std::string worker_junit(const WorkerRun& run) {
     const std::vector<std::pair<std::string, std::string>> properties = {{"worker", run.worker}};
     JunitSuite whole = {"redeliver test", properties, {}};
     if (run.words.shard) whole.name += ", shard " + run.words.shard->text();
-    for (const ToldFinding& told : run.findings) whole.cases.push_back(case_of_finding(told));
+    for (const FindingReport& told : run.findings) whole.cases.push_back(case_of_finding(told));
     for (const tester::Question& question : run.words.questions)
         whole.cases.push_back(case_of_question(question));
     if (run.words.passes)
@@ -436,10 +436,10 @@ std::string worker_summary(const WorkerRun& run) {
     for (const OperationLine& line : run.words.operations)
         text += fmt::format("- {}\n", markdown_text(line.name + ": " + line.text));
     for (const auto& [first, others] : bugs_of(run.findings)) {
-        const ToldFinding& told = *first;
+        const FindingReport& told = *first;
         text += fmt::format("\n### {}\n\n{}\n\n", markdown_text(titled_word(told)),
                             markdown_text(finding_text(told)));
-        for (const ToldFinding* const other : others)
+        for (const FindingReport* const other : others)
             text += fmt::format("Also {}\n\n", markdown_text(other_damage_text(*other)));
         if (!told.source.empty()) text += markdown_code(source_lines(told)) + "\n";
         if (!told.replay.empty()) text += markdown_code({told.replay});
@@ -463,7 +463,7 @@ std::string worker_summary(const WorkerRun& run) {
 
 std::string worker_annotations(const WorkerRun& run) {
     std::string text;
-    for (const ToldFinding& told : run.findings) {
+    for (const FindingReport& told : run.findings) {
         std::vector<std::string> lines = source_lines(told);
         lines.insert(lines.begin(), finding_text(told));
         if (!told.title.empty()) lines.insert(lines.begin(), told.title);

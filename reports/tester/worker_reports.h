@@ -17,9 +17,9 @@ struct WorkerRun {
     std::string command;
     /// The folder of the index page. Links are relative to it.
     std::string folder;
-    const std::vector<ToldFinding>& findings;
+    const std::vector<FindingReport>& findings;
     /// The example trials from `result` for which a page was written.
-    const std::vector<ToldFinding>& examples;
+    const std::vector<FindingReport>& examples;
 };
 
 /// Returns the HTML index page: the findings, and the tables of faults and steps. A cell with a

@@ -371,7 +371,7 @@ TracePromise broken_promise(const tester::Finding& finding, const WorkerSteps& s
     promise.subject = steps.key_of(breach.message);
     promise.evidence = evidence_of(breach.promise);
     promise.advice = finding.diagnosis ? finding.diagnosis->repair : "";
-    const ToldFinding words = in_words(finding);
+    const FindingReport words = in_words(finding);
     if (record.application) {
         promise.subject.clear();
         promise.evidence = words.damage;
@@ -454,7 +454,7 @@ Trace worker_trace(const tester::Finding& finding, const WorkerTrial& trial) {
     Trace trace;
     trace.is_real = true;
     trace.story = trial.command;
-    const ToldFinding words = in_words(finding);
+    const FindingReport words = in_words(finding);
     trace.sentence = record.application
                          ? fmt::format("This happens when {}.", words.when)
                          : fmt::format("Real workers on {}: {}.", trial.broker, sentence(finding));

@@ -21,7 +21,7 @@ using scenarios::Recording;
 using scenarios::TrialResult;
 
 /// Whether both recordings have the same nodes, and give the same ids to the names that both have.
-bool speak_alike(const Recording& one, const Recording& other) {
+bool have_same_ids(const Recording& one, const Recording& other) {
     const auto shared = std::min(one.names.size(), other.names.size());
     return one.nodes == other.nodes && std::ranges::equal(one.names | std::views::take(shared),
                                                           other.names | std::views::take(shared));
@@ -34,7 +34,7 @@ bool say_the_same(const TraceStep& one, const TraceStep& other) {
 
 /// The first step of `neighbour` that differs from the trial's, or `no_step`.
 sim::StepNumber first_difference(const Recording& trial, const Recording& neighbour) {
-    const bool alike = speak_alike(trial, neighbour);
+    const bool alike = have_same_ids(trial, neighbour);
     for (std::size_t i = 0; i < neighbour.steps.size(); ++i) {
         const sim::Step& step = neighbour.steps[i];
         if (i >= trial.steps.size()) return step.number;

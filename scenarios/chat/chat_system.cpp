@@ -76,9 +76,9 @@ public:
 
     void expect(const Scenario& scenario, const Plan& plan) {
         messages_ = plan.messages.size();
-        last_strike_ = sim::at(faults_until(scenario));
+        last_input_or_fault_ = sim::at(faults_until(scenario));
         for (const Message& message : plan.messages)
-            last_strike_ = std::max(last_strike_, message.at);
+            last_input_or_fault_ = std::max(last_input_or_fault_, message.at);
     }
 
     std::optional<sim::Ending> ending(sim::Instant now) const override {
@@ -89,14 +89,14 @@ public:
         if (ledger().is_settled() && world_->network().in_flight_about_subjects() == 0 &&
             world_->injector().table().timed_left() == 0 && world_->loop().paused_nodes() == 0)
             return sim::Ending::settled;
-        if (now >= std::max(ledger().last_progress(), last_strike_) + quiet_ &&
+        if (now >= std::max(ledger().last_progress(), last_input_or_fault_) + quiet_ &&
             now >= world_->injector().repair_time() + quiet_)
             return sim::Ending::quiet;
         return {};
     }
 
     Unfinished unfinished() const override {
-        return {.until = last_strike_ + quiet_, .count = &ledger().unfinished_runs()};
+        return {.until = last_input_or_fault_ + quiet_, .count = &ledger().unfinished_runs()};
     }
 
     std::uint64_t submitted() const override { return ledger().intentions(); }
@@ -144,7 +144,7 @@ private:
     std::size_t messages_ = 0;
     Duration quiet_{};
     /// The later of two times: the last planned submission, and the end of the fault window.
-    sim::Instant last_strike_{};
+    sim::Instant last_input_or_fault_{};
 };
 
 class PreparedChat final : public PreparedTrial {

@@ -25,7 +25,7 @@ bool Deduplication::store_with_status(const DatabaseClient::Message& reply) {
     const auto updated = change_to_done(reply.run);
     if (!updated.arrived()) return false;
     if (!updated->ok()) return give_up(reply.run);
-    if (updated->affected == 0 && heeds_matches()) {
+    if (updated->affected == 0 && checks_affected_rows()) {
         database().rollback(reply.run);
         return is_settled(reply.run);
     }

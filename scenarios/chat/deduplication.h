@@ -34,7 +34,7 @@ struct Turn {
 class Deduplication {
 public:
     /// The dependencies of a strategy. All of them must outlive the strategy.
-    struct Hands {
+    struct Dependencies {
         sim::Process& self;
         const Worker& policy;
         const std::string& consumer;
@@ -42,7 +42,7 @@ public:
         DatabaseClient& database;
     };
 
-    explicit Deduplication(const Hands& hands) : hands_(hands) {}
+    explicit Deduplication(const Dependencies& hands) : hands_(hands) {}
     virtual ~Deduplication() = default;
     Deduplication(const Deduplication&) = delete;
     Deduplication& operator=(const Deduplication&) = delete;
@@ -70,7 +70,7 @@ protected:
 
     virtual Changed change_to_done(sim::Subject run);
     /// Whether the reply is discarded when the status UPDATE matches no row.
-    virtual bool heeds_matches() const { return true; }
+    virtual bool checks_affected_rows() const { return true; }
     /// Called when the UPDATE to `done` matched no row. Returns whether the run is already
     /// finished.
     virtual bool is_settled(sim::Subject) { return true; }
@@ -97,10 +97,10 @@ private:
     /// Rolls back the transaction if one is still open. Always returns false.
     bool give_up(sim::Subject run);
 
-    Hands hands_;
+    Dependencies hands_;
 };
 
 /// Creates the strategy that the setting `Worker::deduplicate` selects.
-std::unique_ptr<Deduplication> make_deduplication(const Deduplication::Hands& hands);
+std::unique_ptr<Deduplication> make_deduplication(const Deduplication::Dependencies& hands);
 
 }  // namespace redeliver::scenarios

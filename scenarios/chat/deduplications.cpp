@@ -109,7 +109,7 @@ public:
         const auto started = database().start_running(
             run, consumer(), delivery == Delivery::again ? from_again() : From::pending);
         if (!succeeded(started)) return {Whose::unclear};
-        if (started->affected > 0 || !heeds_matches()) return {Whose::mine};
+        if (started->affected > 0 || !checks_affected_rows()) return {Whose::mine};
         kept_out(run, By::status);
         return refused(run);
     }
@@ -132,7 +132,7 @@ private:
 class StateMachineUnchecked final : public StateMachine {
     using StateMachine::StateMachine;
 
-    bool heeds_matches() const override { return false; }
+    bool checks_affected_rows() const override { return false; }
 };
 
 /// Like StateMachine, but acknowledges a `running` run without processing it. If the run's worker
@@ -212,7 +212,7 @@ class LeaseRenewedBlindly final : public LeaseWithoutFencing {
 
 }  // namespace
 
-std::unique_ptr<Deduplication> make_deduplication(const Deduplication::Hands& hands) {
+std::unique_ptr<Deduplication> make_deduplication(const Deduplication::Dependencies& hands) {
     switch (hands.policy.deduplicate) {
     case Deduplicate::unique_reply: return std::make_unique<UniqueReply>(hands);
     case Deduplicate::setnx_before_work: return std::make_unique<SetnxBeforeWork>(hands);

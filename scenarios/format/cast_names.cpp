@@ -30,7 +30,7 @@ Vocabulary with(const Vocabulary& nodes, const std::vector<std::string>& more) {
 
 }  // namespace
 
-CastNames::CastNames(const Scenario& scenario, std::uint64_t last_message)
+FaultTargetNames::FaultTargetNames(const Scenario& scenario, std::uint64_t last_message)
     : kind_(scenario.kind),
       members_(system_of(scenario).members(scenario)),
       selectors_(system_of(scenario).selectors(scenario)),
@@ -42,7 +42,7 @@ CastNames::CastNames(const Scenario& scenario, std::uint64_t last_message)
       handler_steps_(system_of(scenario).handler_steps()),
       last_message_(last_message) {}
 
-void CastNames::add_absent(const std::vector<std::string>& nodes) {
+void FaultTargetNames::add_absent(const std::vector<std::string>& nodes) {
     if (nodes.empty()) return;
     std::vector<std::string> all = nodes_.words();
     std::ranges::copy_if(nodes, std::back_inserter(all),
@@ -52,7 +52,7 @@ void CastNames::add_absent(const std::vector<std::string>& nodes) {
     far_ends_ = with(nodes_, {std::string(sim::all_other_nodes)});
 }
 
-const model::OrderInfo* CastNames::orders_of(std::string_view target) const {
+const model::OrderInfo* FaultTargetNames::orders_of(std::string_view target) const {
     const bool is_selector = std::ranges::count(selectors_, target) > 0;
     // A node that a setting has removed, such as `worker-3`, accepts the same admin commands as the
     // remaining nodes with its prefix.
@@ -66,7 +66,7 @@ const model::OrderInfo* CastNames::orders_of(std::string_view target) const {
     return nullptr;
 }
 
-bool CastNames::is_subject(std::string_view text) const {
+bool FaultTargetNames::is_subject(std::string_view text) const {
     if (kind_ != nullptr || nodes_.contains(text)) return true;
     const auto subject = sim::parse_subject(model::run_series(), text);
     return subject && sim::number_of(*subject) <= last_message_;

@@ -9,10 +9,10 @@
 namespace redeliver::scenarios::json {
 
 /// The names that are valid in a story's faults: the system's nodes and the workload's runs.
-class CastNames {
+class FaultTargetNames {
 public:
     /// `last_message` is the highest message number of the workload.
-    CastNames(const Scenario& scenario, std::uint64_t last_message);
+    FaultTargetNames(const Scenario& scenario, std::uint64_t last_message);
 
     /// Also accepts these nodes, which the system lacks. A fault may name one, and then does
     /// nothing.

@@ -22,53 +22,53 @@ constexpr std::array<std::string_view, 13> what_keys = {
     "failover", "half_open", "latency", "clock_drift", "order", "fail"};
 static_assert(std::variant_size_v<sim::What> == what_keys.size());
 
-void fields_of(Fields& in, sim::Crash& crash, const CastNames&) {
+void fields_of(Fields& in, sim::Crash& crash, const FaultTargetNames&) {
     in.word("of", crash.of);
     in.duration("restart_after", crash.restart_after);
 }
-void fields_of(Fields& in, sim::Pause& pause, const CastNames&) {
+void fields_of(Fields& in, sim::Pause& pause, const FaultTargetNames&) {
     in.duration("lasts", pause.lasts);
     in.require({"lasts"});
 }
-void fields_of(Fields&, sim::Drop&, const CastNames&) {}
-void fields_of(Fields&, sim::Reset&, const CastNames&) {}
-void fields_of(Fields& in, sim::Slow& slow, const CastNames&) {
+void fields_of(Fields&, sim::Drop&, const FaultTargetNames&) {}
+void fields_of(Fields&, sim::Reset&, const FaultTargetNames&) {}
+void fields_of(Fields& in, sim::Slow& slow, const FaultTargetNames&) {
     in.number("percent", slow.percent, {1, 100'000});
     in.duration("lasts", slow.lasts);
     in.require({"lasts"});
 }
-void fields_of(Fields& in, sim::Partition& partition, const CastNames& names) {
+void fields_of(Fields& in, sim::Partition& partition, const FaultTargetNames& names) {
     in.one_of("to", partition.to, names.far_ends());
     in.duration("lasts", partition.lasts);
     in.word("ways", partition.ways);
     in.require({"to", "lasts"});
 }
-void fields_of(Fields& in, sim::ClockStep& step, const CastNames&) {
+void fields_of(Fields& in, sim::ClockStep& step, const FaultTargetNames&) {
     in.duration("by", step.by, {.least = -max_duration});
     in.require({"by"});
 }
-void fields_of(Fields& in, sim::Failover& failover, const CastNames&) {
+void fields_of(Fields& in, sim::Failover& failover, const FaultTargetNames&) {
     in.duration("lag", failover.lag);
     in.require({"lag"});
 }
 
-void fields_of(Fields&, sim::HalfOpen&, const CastNames&) {}
-void fields_of(Fields& in, sim::Latency& latency, const CastNames&) {
+void fields_of(Fields&, sim::HalfOpen&, const FaultTargetNames&) {}
+void fields_of(Fields& in, sim::Latency& latency, const FaultTargetNames&) {
     in.duration("by", latency.by);
     in.duration("lasts", latency.lasts);
     in.require({"by", "lasts"});
 }
-void fields_of(Fields& in, sim::ClockDrift& drift, const CastNames&) {
+void fields_of(Fields& in, sim::ClockDrift& drift, const FaultTargetNames&) {
     in.duration("gains", drift.gains, {.least = -sim::max_drift, .most = sim::max_drift});
     in.duration("lasts", drift.lasts);
     in.require({"gains", "lasts"});
 }
-void fields_of(Fields& in, sim::Order& order, const CastNames&) {
+void fields_of(Fields& in, sim::Order& order, const FaultTargetNames&) {
     in.prose("words", order.words, max_order);
     in.duration("lasts", order.lasts);
     in.require({"words"});
 }
-void fields_of(Fields& in, sim::Fail& fail, const CastNames&) {
+void fields_of(Fields& in, sim::Fail& fail, const FaultTargetNames&) {
     in.word("with", fail.with);
     in.word("repeat", fail.repeat);
 }
@@ -83,7 +83,7 @@ void make_alternative(sim::What& what, std::size_t which, std::index_sequence<nu
     (make(std::integral_constant<std::size_t, number>{}), ...);
 }
 
-void what_fields(Fields& in, sim::What& what, const CastNames& names) {
+void what_fields(Fields& in, sim::What& what, const FaultTargetNames& names) {
     // The last key, `fail`, is only valid in a system that has handler steps (a pipeline).
     const bool has_handlers =
         std::holds_alternative<sim::Fail>(what) || !names.handler_steps().empty();
@@ -108,7 +108,7 @@ void instant_fields(Fields& in, sim::AtInstant& instant) {
     in.require({"target"});
 }
 
-void reject_unknown_subject(Fields& in, const std::string& subject, const CastNames& names) {
+void reject_unknown_subject(Fields& in, const std::string& subject, const FaultTargetNames& names) {
     if (names.is_subject(subject)) return;
     std::vector<std::string_view> words{names.nodes().words().begin(), names.nodes().words().end()};
     in.reject("subject",
@@ -118,7 +118,7 @@ void reject_unknown_subject(Fields& in, const std::string& subject, const CastNa
 
 bool is_work_point(sim::Point point) { return point >= sim::Point::start; }
 
-void step_fields(Fields& in, sim::AtStep& step, const CastNames& names) {
+void step_fields(Fields& in, sim::AtStep& step, const FaultTargetNames& names) {
     if (!names.handler_steps().empty()) {
         std::string word = step.operation;
         if (auto* const reader = dynamic_cast<Reader*>(&in))
@@ -150,7 +150,7 @@ void step_fields(Fields& in, sim::AtStep& step, const CastNames& names) {
 /// Reads or writes a fault's position at a step of a pipeline's handler, such as `"before": "ack",
 /// "in": "billing"`.
 void handler_step_fields(Fields& in, std::string_view key, sim::AtStep& step,
-                         const CastNames& names) {
+                         const FaultTargetNames& names) {
     HandlerStep chosen = handler_step_in(step.operation);
     const auto words_for = [&](std::string HandlerStep::*member) {
         std::vector<std::string> words;
@@ -173,7 +173,7 @@ void handler_step_fields(Fields& in, std::string_view key, sim::AtStep& step,
     in.number("occurrence", step.occurrence, {1, max_messages});
 }
 
-void when_fields(Fields& in, sim::When& when, const CastNames& names) {
+void when_fields(Fields& in, sim::When& when, const FaultTargetNames& names) {
     std::size_t current = when.index();
     if (const auto* const step = std::get_if<sim::AtStep>(&when);
         step != nullptr && step->operation.starts_with(handler_step_prefix))
@@ -194,7 +194,7 @@ void when_fields(Fields& in, sim::When& when, const CastNames& names) {
 // ------------------------------------------------------------------ whole faults
 
 void reject_misunderstood(Fields& in, const std::string& target, const sim::Order& order,
-                          const CastNames& names) {
+                          const FaultTargetNames& names) {
     if (target.empty()) in.reject("order", "an order names the \"target\" that is told");
     const model::OrderInfo* const orders = names.orders_of(target);
     if (orders == nullptr)
@@ -211,7 +211,7 @@ void reject_misunderstood(Fields& in, const std::string& target, const sim::Orde
                         : fmt::format("\"{}\" is done at once: without \"lasts\"", order.words));
 }
 
-void reject_impossible_failure(Fields& in, const sim::Fault& fault, const CastNames& names) {
+void reject_impossible_failure(Fields& in, const sim::Fault& fault, const FaultTargetNames& names) {
     const auto* const fail = std::get_if<sim::Fail>(&fault.what);
     if (fail == nullptr) return;
     const auto* const step = std::get_if<sim::AtStep>(&fault.when);
@@ -231,7 +231,7 @@ void reject_impossible_failure(Fields& in, const sim::Fault& fault, const CastNa
     }
 }
 
-void reject_impossible(Fields& in, const sim::Fault& fault, const CastNames& names) {
+void reject_impossible(Fields& in, const sim::Fault& fault, const FaultTargetNames& names) {
     reject_impossible_failure(in, fault, names);
     const auto* const step = std::get_if<sim::AtStep>(&fault.when);
     if (std::holds_alternative<sim::Drop>(fault.what) &&
@@ -259,7 +259,7 @@ void reject_impossible(Fields& in, const sim::Fault& fault, const CastNames& nam
                               names.servers().words().front(), names.servers().words().back()));
 }
 
-void fault_fields(Fields& in, sim::Fault& fault, const CastNames& names) {
+void fault_fields(Fields& in, sim::Fault& fault, const FaultTargetNames& names) {
     when_fields(in, fault.when, names);
     if (in.has("target",
                fault.target.empty() ? Fields::Presence::absent : Fields::Presence::present) ==
@@ -283,12 +283,12 @@ void random_fields(Fields& in, std::map<FaultKind, Intensity>& random) {
 }  // namespace
 
 void fault_plan_fields(Fields& in, std::string_view key, sim::FaultPlan& plan,
-                       const CastNames& names) {
+                       const FaultTargetNames& names) {
     in.objects(key, plan, max_faults,
                [&](Fields& inner, sim::Fault& fault) { fault_fields(inner, fault, names); });
 }
 
-void faults_fields(Fields& in, Faults& faults, CastNames& names) {
+void faults_fields(Fields& in, Faults& faults, FaultTargetNames& names) {
     const auto has_absent =
         faults.absent.empty() ? Fields::Presence::absent : Fields::Presence::present;
     if (in.has("absent", has_absent) == Fields::Presence::present)

@@ -52,8 +52,8 @@ Vocabulary system_pointers(const SystemKind& system) {
     return {"value of the system", std::move(words)};
 }
 
-CastNames names_in(const Scenario& scenario, const std::vector<Message>& listed,
-                   std::uint64_t generated) {
+FaultTargetNames names_in(const Scenario& scenario, const std::vector<Message>& listed,
+                          std::uint64_t generated) {
     std::uint64_t last = generated;
     for (const Message& message : listed) last = std::max<std::uint64_t>(last, message.number);
     return {scenario, last};
@@ -61,7 +61,7 @@ CastNames names_in(const Scenario& scenario, const std::vector<Message>& listed,
 
 namespace {
 
-CastNames names_in(const Scenario& scenario) {
+FaultTargetNames names_in(const Scenario& scenario) {
     const Workload& workload = scenario.workload;
     return json::names_in(
         scenario, workload.messages,
@@ -194,7 +194,7 @@ void scenario_fields(Fields& in, Scenario& scenario) {
     in.object("system", [&](Fields& inner) { system_fields(inner, scenario); });
     in.object("workload",
               [&](Fields& inner) { workload_fields(inner, scenario.workload, scenario.system); });
-    CastNames names = names_in(scenario);
+    FaultTargetNames names = names_in(scenario);
     in.object("faults", [&](Fields& inner) {
         faults_fields(inner, scenario.faults, names);
         reject_faults_of_nobody(inner, scenario);
@@ -213,7 +213,7 @@ void scenario_fields(Fields& in, Scenario& scenario) {
 void plan_fields(Fields& in, Plan& plan, const Scenario& scenario) {
     messages_fields(in, plan.messages, scenario.system);
     // A fault may name a message that was removed from the plan. It is valid, and does nothing.
-    CastNames names = names_in(scenario, plan.messages, names_in(scenario).last_message());
+    FaultTargetNames names = names_in(scenario, plan.messages, names_in(scenario).last_message());
     names.add_absent(scenario.faults.absent);
     fault_plan_fields(in, "faults", plan.faults, names);
     schedule_fields(in, plan.schedule, names);

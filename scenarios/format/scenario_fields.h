@@ -24,17 +24,17 @@ void workload_fields(Fields& in, Workload& workload, const System& system);
 void arrivals_fields(Fields& in, Arrivals& arrivals);
 void messages_fields(Fields& in, std::vector<Message>& messages, const System& system);
 /// `names` is told of the nodes that the system does without.
-void faults_fields(Fields& in, Faults& faults, CastNames& names);
+void faults_fields(Fields& in, Faults& faults, FaultTargetNames& names);
 /// The list under this key.
 void fault_plan_fields(Fields& in, std::string_view key, sim::FaultPlan& plan,
-                       const CastNames& names);
+                       const FaultTargetNames& names);
 /// The member `schedule`, which there is only where there is one.
-void schedule_fields(Fields& in, sim::Schedule& schedule, const CastNames& names);
+void schedule_fields(Fields& in, sim::Schedule& schedule, const FaultTargetNames& names);
 void expectation_fields(Fields& in, Expectations& expect, const SystemKind& system);
 
 /// What the faults of this scenario may name.
-CastNames names_in(const Scenario& scenario, const std::vector<Message>& listed,
-                   std::uint64_t generated);
+FaultTargetNames names_in(const Scenario& scenario, const std::vector<Message>& listed,
+                          std::uint64_t generated);
 
 /// JSON pointers of all values under `/system`.
 Vocabulary system_pointers(const SystemKind& system);

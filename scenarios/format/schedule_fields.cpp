@@ -50,7 +50,7 @@ void reject_contradictions(Fields& in, const sim::Schedule& schedule) {
 
 }  // namespace
 
-void schedule_fields(Fields& in, sim::Schedule& schedule, const CastNames& names) {
+void schedule_fields(Fields& in, sim::Schedule& schedule, const FaultTargetNames& names) {
     const auto current = schedule.is_none() ? Fields::Presence::absent : Fields::Presence::present;
     if (in.has("schedule", current) == Fields::Presence::absent) return;
     in.object("schedule", [&](Fields& inner) {

@@ -7,10 +7,10 @@
 #include <stdexcept>
 #include <utility>
 
-#include "scenarios/own/backstage.h"
 #include "scenarios/own/database_server.h"
 #include "scenarios/own/query_remarks.h"
 #include "scenarios/own/sql.h"
+#include "scenarios/own/system_context.h"
 #include "scenarios/own/waiting_line.h"
 #include "scenarios/story/node_names.h"
 #include "sim/exchange.h"
@@ -42,7 +42,7 @@ public:
         const auto outcome = send(query.statement, {}, server_.message_in(query.values));
         if (!outcome.arrived()) return Outcome<SqlAnswer>(outcome.fate());
         SqlAnswer answer = answer_of(query, outcome.value());
-        if (server_.backstage().annotated() != nullptr)
+        if (server_.system_context().annotated() != nullptr)
             own::remark_on_query(server_, {sql, parameters, query, is_in_transaction_}, answer);
         return Outcome<SqlAnswer>(std::move(answer));
     }
@@ -160,7 +160,7 @@ Outcome<BatchAnswer> DatabaseClient::execute_batch(std::string_view sql,
 
 Database::Database(System& system, std::string_view tables, const DatabaseOptions& options)
     : server_(std::make_unique<own::DatabaseServer>(
-          system.backstage(), own::SqlCache::of(tables),
+          system.system_context(), own::SqlCache::of(tables),
           static_cast<std::size_t>(std::max(options.max_connections, 0)),
           options.replicates_synchronously ? own::DatabaseServer::Replica::keeps_up
                                            : own::DatabaseServer::Replica::lags)) {
@@ -172,7 +172,7 @@ Database::Database(System& system, std::string_view tables, const DatabaseOption
                                      .obedient = server_.get()},
                                     scenarios::Role::database));
     for (const database::Table& table : server_->tables().schema.tables)
-        system.backstage().add_table(table.name);
+        system.system_context().add_table(table.name);
 }
 
 Database::~Database() = default;

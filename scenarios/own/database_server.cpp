@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "model/operations.h"
-#include "scenarios/own/backstage.h"
+#include "scenarios/own/system_context.h"
 #include "scenarios/story/node_names.h"
 #include "sim/overloaded.h"
 
@@ -26,21 +26,22 @@ constexpr std::array<std::string_view, 6> row_changes = {"",      "changed ", "d
 
 /// Configures the server to keep enough history to undo the commits that a crash or a failover can
 /// lose, because a trial may inject either fault.
-database::Configuration forgetful_server(const Backstage& backstage, std::size_t connections) {
+database::Configuration forgetful_server(const SystemContext& system_context,
+                                         std::size_t connections) {
     database::Configuration configuration;
     configuration.connection_limit = connections;
     configuration.retain =
-        configuration.wal_flush_interval + backstage.longest_lag(scenarios::database_name);
+        configuration.wal_flush_interval + system_context.longest_lag(scenarios::database_name);
     return configuration;
 }
 
 }  // namespace
 
-DatabaseServer::DatabaseServer(Backstage& backstage, std::shared_ptr<SqlCache> sql,
+DatabaseServer::DatabaseServer(SystemContext& system_context, std::shared_ptr<SqlCache> sql,
                                std::size_t max_connections, Replica replica)
-    : DatabaseService(backstage.world(), sql->tables().schema,
-                      forgetful_server(backstage, max_connections), replica),
-      backstage_(backstage),
+    : DatabaseService(system_context.world(), sql->tables().schema,
+                      forgetful_server(system_context, max_connections), replica),
+      system_context_(system_context),
       sql_(std::move(sql)),
       names_(tables().schema.tables.size()) {
     for (const database::Table& table : tables().schema.tables)
@@ -67,8 +68,8 @@ sim::OperationKind DatabaseServer::operation_of(const database::Statement& state
 
 std::optional<sim::Subject> DatabaseServer::message_in(database::RowView values) const {
     for (const database::Value& value : values)
-        if (const auto message = value.is_text() ? backstage_.message(value.text())
-                                                 : backstage_.message(column_text(value)))
+        if (const auto message = value.is_text() ? system_context_.message(value.text())
+                                                 : system_context_.message(column_text(value)))
             return message;
     return {};
 }
@@ -106,15 +107,15 @@ void DatabaseServer::note(RowChange change, database::TableId id, database::RowV
     const std::optional<sim::Subject> message = message_in(row);
     // Without a workload, the first field is interned as a subject even if a message was found.
     // Trial fingerprints depend on that.
-    const sim::Subject about = message && backstage_.has_workload()
+    const sim::Subject about = message && system_context_.has_workload()
                                    ? *message
                                    : message.value_or(world().subject(column_text(row.front())));
     const std::optional<RowChanged> step =
-        backstage_.has_workload() ? packed(change, index(id), row, about) : std::nullopt;
+        system_context_.has_workload() ? packed(change, index(id), row, about) : std::nullopt;
     const model::Noted text = step ? model::Noted{} : as_text(change, index(id), row);
     const sim::StepNumber number =
         step ? world().record(node(), about, *step) : world().record(node(), about, text);
-    if (model::Recording* const recording = backstage_.annotated()) {
+    if (model::Recording* const recording = system_context_.annotated()) {
         using Access = model::Recording::Remark::Access;
         model::Recording::Remark& remark = recording->remarks[number];
         if (!step)
@@ -127,7 +128,7 @@ void DatabaseServer::note(RowChange change, database::TableId id, database::RowV
                             ? Access::removal
                             : Access::committed_write;
     }
-    backstage_.note_row(index(id), change, {number, world().now(), about});
+    system_context_.note_row(index(id), change, {number, world().now(), about});
     if (watcher_) watcher_(index(id), change, row, {number, world().now(), about});
 }
 
@@ -137,7 +138,7 @@ sim::Name DatabaseServer::title(RowChange change, std::size_t table) {
     const std::string_view adjective = row_changes[static_cast<std::size_t>(change)];
     std::string text = fmt::format("{}row in {}", adjective, tables().schema.tables[table].name);
     // Nothing else in a trace shows that this row is the event which the promises count.
-    if (const std::string_view event = backstage_.event_of_rows(table);
+    if (const std::string_view event = system_context_.event_of_rows(table);
         adjective.empty() && !event.empty() && event != tables().schema.tables[table].name)
         text += fmt::format(" ({})", event);
     return name = world().intern(text);

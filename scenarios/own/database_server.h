@@ -10,9 +10,9 @@
 
 #include "model/database/part/service.h"
 #include "model/database/server/snapshot.h"
-#include "scenarios/own/backstage.h"
 #include "scenarios/own/row_step.h"
 #include "scenarios/own/sql_cache.h"
+#include "scenarios/own/system_context.h"
 #include "sim/operation.h"
 
 namespace redeliver::own {
@@ -26,12 +26,12 @@ public:
     using Watcher = std::function<void(std::size_t table, RowChange change,
                                        model::database::RowView row, const Moment& moment)>;
 
-    DatabaseServer(Backstage& backstage, std::shared_ptr<SqlCache> sql, std::size_t max_connections,
-                   Replica replica);
+    DatabaseServer(SystemContext& system_context, std::shared_ptr<SqlCache> sql,
+                   std::size_t max_connections, Replica replica);
 
     const Tables& tables() const { return sql_->tables(); }
     using model::DatabaseService::tables;
-    Backstage& backstage() const { return backstage_; }
+    SystemContext& system_context() const { return system_context_; }
     SqlCache& sql() { return *sql_; }
     void watch(Watcher watcher) { watcher_ = std::move(watcher); }
 
@@ -59,7 +59,7 @@ private:
         sim::Name columns{};
     };
 
-    Backstage& backstage_;
+    SystemContext& system_context_;
     std::shared_ptr<SqlCache> sql_;
     std::vector<TableNames> names_;
     Watcher watcher_;

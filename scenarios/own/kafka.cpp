@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "model/kafka/part/coordinator.h"
-#include "scenarios/own/backstage.h"
+#include "scenarios/own/system_context.h"
 
 namespace redeliver {
 
@@ -38,7 +38,7 @@ kafka::ClusterOptions accepted(kafka::ClusterOptions options) {
 
 Kafka::Kafka(System& system, kafka::ClusterOptions options)
     : Cluster(host_for(system), accepted(std::move(options))) {
-    system.backstage().count_rebalances_with([this] {
+    system.system_context().count_rebalances_with([this] {
         std::uint64_t count = 0;
         for (const kafka::GroupDescription& group : coordinator().groups().describe())
             count += static_cast<std::uint64_t>(std::max(group.generation - 1, 0));

@@ -97,7 +97,7 @@ std::string story_name(std::string_view type) {
 
 void listen_to_trials(TrialListener listener) { trial_listener = std::move(listener); }
 
-OwnKind::OwnKind(std::string name, Backstage::Make make, const Traits& traits)
+OwnKind::OwnKind(std::string name, SystemContext::Make make, const Traits& traits)
     : name_(std::move(name)), make_(std::move(make)), traits_(traits), usual_(declared({})) {
     for (const DeclaredSetting& each : usual_.settings) settings_.push_back(each.setting);
     if (std::ranges::none_of(settings_, [](const auto& each) { return each.without.has_value(); }))
@@ -127,11 +127,11 @@ const Declared& OwnKind::declared(const std::map<std::string, std::string>& sett
     scenario.faults.until = Duration{};
     const scenarios::Plan nothing{.messages = {}, .faults = {}};
     sim::StackPool stacks;
-    const Backstage backstage(make_, scenario, nothing, 1, stacks, {}, nullptr);
-    if (!settings.empty() && !has_same_shape(backstage.declared(), usual_))
+    const SystemContext system_context(make_, scenario, nothing, 1, stacks, {}, nullptr);
+    if (!settings.empty() && !has_same_shape(system_context.declared(), usual_))
         throw std::logic_error(fmt::format(
             "the settings of {} must not change its parts, promises, totals or rare paths", name_));
-    return known_.emplace(settings, backstage.declared()).first->second;
+    return known_.emplace(settings, system_context.declared()).first->second;
 }
 
 std::vector<scenarios::Member> OwnKind::members(const Scenario& scenario) const {
@@ -179,7 +179,7 @@ Duration OwnKind::claimed_after(const Scenario& scenario) const {
     referee.watch(*deployment, calm, plan, scenarios::Referee::Judges::no);
     deployment->world().loop().run(referee);
     return claimed_after_[scenario.settings] =
-               dynamic_cast<Backstage&>(*deployment).longest_patience();
+               dynamic_cast<SystemContext&>(*deployment).longest_patience();
 }
 
 OwnKind::Probed OwnKind::probe(const Scenario& scenario, const scenarios::Message& message,
@@ -194,7 +194,7 @@ OwnKind::Probed OwnKind::probe(const Scenario& scenario, const scenarios::Messag
     referee.watch(*deployment, alone, plan, scenarios::Referee::Judges::no);
     deployment->world().loop().run(referee);
     return {deployment->world().loop().events(), deployment->world().recorder().last(),
-            dynamic_cast<Backstage&>(*deployment).last_progress()};
+            dynamic_cast<SystemContext&>(*deployment).last_progress()};
 }
 
 std::vector<std::string> OwnKind::ignored_keys(const Scenario& scenario) const {
@@ -321,8 +321,8 @@ std::unique_ptr<scenarios::Deployment> OwnKind::deploy(const Scenario& scenario,
                                                        sim::World::Budget budget) const {
     budget.events = std::min(budget.events, event_limit(scenario, plan));
     if (trial_listener) trial_listener(scenario, plan, seed);
-    return std::make_unique<Backstage>(make_, scenario, plan, seed, stacks, budget,
-                                       &declared(scenario.settings));
+    return std::make_unique<SystemContext>(make_, scenario, plan, seed, stacks, budget,
+                                           &declared(scenario.settings));
 }
 
 std::unique_ptr<scenarios::Referee> OwnKind::make_referee() const {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "scenarios/own/backstage.h"
+#include "scenarios/own/system_context.h"
 #include "scenarios/story/system_kind.h"
 
 namespace redeliver::own {
@@ -56,7 +56,7 @@ class OwnKind : public scenarios::SystemKind {
 public:
     /// `name` identifies the system in files and commands. This constructs the system once, so it
     /// throws whatever that constructor throws.
-    OwnKind(std::string name, Backstage::Make make, const Traits& traits = {});
+    OwnKind(std::string name, SystemContext::Make make, const Traits& traits = {});
 
     std::string_view name() const override { return name_; }
     std::string program() const override { return program_; }
@@ -138,7 +138,7 @@ private:
 
     std::string name_;
     std::string program_ = "redeliver";
-    Backstage::Make make_;
+    SystemContext::Make make_;
     Traits traits_;
     mutable std::recursive_mutex mutex_;  // Guards the next two members.
     mutable std::map<std::map<std::string, std::string>, Declared> known_;

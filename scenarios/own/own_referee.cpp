@@ -22,11 +22,11 @@ constexpr Duration longest_sleep = 48h;
 
 void OwnReferee::watch(scenarios::Deployment& deployment, const scenarios::Scenario& scenario,
                        const scenarios::Plan& plan, Judges) {
-    backstage_ = &dynamic_cast<Backstage&>(deployment);
+    system_context_ = &dynamic_cast<SystemContext&>(deployment);
     timers_ = kind_.durations(scenario).timers;
     messages_ = plan.messages.size();
     quiet_ = kind_.quiet_limits(scenario);
-    quiet_.with_work_left += backstage_->longest_own_work();
+    quiet_.with_work_left += system_context_->longest_own_work();
     plan_ = &plan;
     next_look_ = last_awake_ = postponed_until_ = last_other_poll_ = disturbed_until_ = {};
     open_polls_.clear();
@@ -39,7 +39,7 @@ void OwnReferee::watch(scenarios::Deployment& deployment, const scenarios::Scena
 void OwnReferee::observe(const sim::Step& step) {
     const auto is_other_poll = [&](sim::NodeId server) {
         return sim::series_of(step.subject) == sim::node_series &&
-               backstage_->declared().members[static_cast<std::size_t>(server)].role !=
+               system_context_->declared().members[static_cast<std::size_t>(server)].role !=
                    scenarios::Role::broker;
     };
     const auto close_poll = [&](sim::OperationKind operation) {
@@ -69,7 +69,7 @@ void OwnReferee::observe(const sim::Step& step) {
 
 model::Backlog OwnReferee::backlog() const {
     model::Backlog sum;
-    for (const model::Part* const part : backstage_->parts()) {
+    for (const model::Part* const part : system_context_->parts()) {
         const model::Backlog own = part->backlog().value_or(model::Backlog{});
         sum.unread += own.unread;
         sum.unacknowledged += own.unacknowledged;
@@ -79,8 +79,8 @@ model::Backlog OwnReferee::backlog() const {
 }
 
 bool OwnReferee::may_end_early(sim::Instant now) const {
-    const sim::Instant progress = backstage_->last_progress();
-    const auto& members = backstage_->declared().members;
+    const sim::Instant progress = system_context_->last_progress();
+    const auto& members = system_context_->declared().members;
     if (last_other_poll_ > progress || !open_polls_.empty() ||
         (last_refusal_ && now < *last_refusal_ + breather) ||
         std::ranges::count(members, scenarios::Role::broker, &scenarios::Member::role) == 0)
@@ -88,15 +88,15 @@ bool OwnReferee::may_end_early(sim::Instant now) const {
     // With an empty backlog there is nothing to claim, so claim thresholds need not pass. Any other
     // duration may be a timer that causes more work, so wait for it.
     return std::ranges::all_of(timers_, [&](Duration each) {
-        return backstage_->is_claim_threshold(each) || now >= progress + each + breather;
+        return system_context_->is_claim_threshold(each) || now >= progress + each + breather;
     });
 }
 
 void OwnReferee::look_for_timers(sim::Instant now) const {
-    const sim::Instant progress = backstage_->last_progress();
+    const sim::Instant progress = system_context_->last_progress();
     const bool is_first_look = postponed_after_ != progress;
     // Do not postpone the end again for an endless retry, which sets a new deadline in each round.
-    if (!is_first_look && backstage_->retry_loops().last_retry() > progress) return;
+    if (!is_first_look && system_context_->retry_loops().last_retry() > progress) return;
     postponed_after_ = progress;
     // Wait a little past the broker's deadline, so that its effects can show as progress.
     if (const auto deadline = backlog().next_deadline; deadline > now)
@@ -104,20 +104,20 @@ void OwnReferee::look_for_timers(sim::Instant now) const {
     // Wait for a sleeping process only once, because it may sleep in a loop.
     if (!is_first_look || last_awake_ > progress) return;
     for (Duration sleep = nap; sleep <= longest_sleep; sleep *= 2)
-        if (backstage_->world().loop().is_at_rest(now + sleep)) {
+        if (system_context_->world().loop().is_at_rest(now + sleep)) {
             postponed_until_ = std::max(postponed_until_, now + sleep + breather);
             return;
         }
 }
 
 std::optional<sim::Ending> OwnReferee::ending(sim::Instant now) const {
-    if (backstage_->throws() >= enough_throws) return sim::Ending::quiet;
-    if (backstage_->sent() < messages_) return {};
-    const sim::Instant progress = backstage_->last_progress();
-    const sim::Instant repair_time = backstage_->world().injector().repair_time();
+    if (system_context_->throws() >= enough_throws) return sim::Ending::quiet;
+    if (system_context_->sent() < messages_) return {};
+    const sim::Instant progress = system_context_->last_progress();
+    const sim::Instant repair_time = system_context_->world().injector().repair_time();
     if (now >= std::max(progress + breather, next_look_)) {
         next_look_ = now + nap;
-        const bool is_awake = backstage_->world().loop().is_at_rest(next_look_);
+        const bool is_awake = system_context_->world().loop().is_at_rest(next_look_);
         if (is_awake) last_awake_ = now;
         const bool is_at_rest =
             is_awake && now >= std::min(disturbed_until_, repair_time) && backlog().is_empty();
@@ -130,7 +130,7 @@ std::optional<sim::Ending> OwnReferee::ending(sim::Instant now) const {
     const bool is_at_rest = looked_restful_ > progress;
     // Also wait for the idle thresholds seen in claims, which may be constants and not settings.
     const Duration quiet = std::max(is_at_rest ? quiet_.at_rest : quiet_.with_work_left,
-                                    2 * backstage_->longest_patience());
+                                    2 * system_context_->longest_patience());
     if (now < std::max(progress, repair_time) + quiet) return {};
     look_for_timers(now);
     if (now < postponed_until_) return {};

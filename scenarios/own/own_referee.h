@@ -24,9 +24,9 @@ public:
     void watch(scenarios::Deployment& deployment, const scenarios::Scenario& scenario,
                const scenarios::Plan& plan, Judges judges) override;
     std::optional<sim::Ending> ending(sim::Instant now) const override;
-    std::uint64_t submitted() const override { return backstage_->sent(); }
+    std::uint64_t submitted() const override { return system_context_->sent(); }
     scenarios::Judged judge(const scenarios::Scenario&, sim::Ending ending) override {
-        return backstage_->judge(ending);
+        return system_context_->judge(ending);
     }
 
 private:
@@ -38,7 +38,7 @@ private:
     model::Backlog backlog() const;
 
     const OwnKind& kind_;
-    Backstage* backstage_ = nullptr;
+    SystemContext* system_context_ = nullptr;
     const scenarios::Plan* plan_ = nullptr;
     std::set<Duration> timers_;
     std::size_t messages_ = 0;

@@ -75,8 +75,8 @@ const database::TableId* table_of(const database::AnyStatement& statement) {
 }  // namespace
 
 void remark_on_query(const DatabaseServer& server, const SentQuery& sent, const SqlAnswer& answer) {
-    model::Recording& recording = *server.backstage().annotated();
-    const sim::Step* const reply = recording.find(server.backstage().world().cause());
+    model::Recording& recording = *server.system_context().annotated();
+    const sim::Step* const reply = recording.find(server.system_context().world().cause());
     const database::AnyStatement& statement = sent.query.statement;
     const database::TableId* const table = table_of(statement);
     if (reply == nullptr || reply->as<sim::Arrived>() == nullptr || table == nullptr ||

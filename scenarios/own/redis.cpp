@@ -12,7 +12,7 @@
 #include "model/redis/part/scripted.h"
 #include "model/redis/part/service.h"
 #include "model/redis/protocol/replies.h"
-#include "scenarios/own/backstage.h"
+#include "scenarios/own/system_context.h"
 #include "scenarios/own/waiting_line.h"
 
 namespace redeliver {
@@ -63,11 +63,11 @@ constexpr auto further_operations =
                                      "EVAL claim", "EVAL lease", "XREAD", "XDEL"});
 
 /// The message whose name is `text` or a colon-separated part of it, as in `seen:order-1`.
-sim::Subject message_in(const own::Backstage& backstage, std::string_view text) {
-    if (const auto whole = backstage.message(text)) return *whole;
+sim::Subject message_in(const own::SystemContext& system_context, std::string_view text) {
+    if (const auto whole = system_context.message(text)) return *whole;
     for (std::size_t begin = 0; begin < text.size();) {
         const std::size_t end = std::min(text.find(':', begin), text.size());
-        if (const auto part = backstage.message(text.substr(begin, end - begin))) return *part;
+        if (const auto part = system_context.message(text.substr(begin, end - begin))) return *part;
         begin = end + 1;
     }
     return sim::Subject::none;
@@ -102,10 +102,10 @@ struct Redis::Server {
 /// The connection behind a RedisClient and its copies. Several processes of one node may share it.
 class RedisConnection {
 public:
-    RedisConnection(sim::Process& self, own::Backstage& backstage, model::RedisService& service,
-                    model::ScriptedRedis* scripted, Duration timeout)
+    RedisConnection(sim::Process& self, own::SystemContext& system_context,
+                    model::RedisService& service, model::ScriptedRedis* scripted, Duration timeout)
         : world_(self.world()),
-          backstage_(backstage),
+          system_context_(system_context),
           service_(service),
           scripted_(scripted),
           connection_(world_.network().connect(self.node(), service.node())),
@@ -113,12 +113,12 @@ public:
 
     Outcome<Reply> send(Operation operation, const std::optional<std::string>& about,
                         redis::Command command, Duration patience = {}) {
-        return send(model::number(operation), backstage_.subject(about), patience, {},
+        return send(model::number(operation), system_context_.subject(about), patience, {},
                     [&](auto& commands) { commands.push_back(std::move(command)); });
     }
     /// Runs a script on the server. The request belongs to the message that `key` names, if any.
     Outcome<Reply> run(std::string_view operation, std::string_view key, model::Script script) {
-        return send(further(operation), message_in(backstage_, key), {}, std::move(script),
+        return send(further(operation), message_in(system_context_, key), {}, std::move(script),
                     [](auto&) {});
     }
     template <class Write>
@@ -148,11 +148,11 @@ public:
     std::uint64_t label_of(const std::string& about) const {
         return model::label_of(world_.subject(about));
     }
-    own::Backstage& backstage() { return backstage_; }
+    own::SystemContext& system_context() { return system_context_; }
 
 private:
     sim::World& world_;
-    own::Backstage& backstage_;
+    own::SystemContext& system_context_;
     own::OneAtATime turns_;
     model::RedisService& service_;
     model::ScriptedRedis* scripted_;
@@ -281,7 +281,7 @@ Outcome<std::vector<Entry>> RedisClient::read_own(const Group& group, const std:
 
 Outcome<std::vector<Entry>> RedisClient::claim(const Group& group, const std::string& consumer,
                                                Duration idle, int count) {
-    connection_->backstage().note_patience(idle);
+    connection_->system_context().note_patience(idle);
     return outcome_of<std::vector<Entry>>(
         connection_->send(Operation::xautoclaim, {},
                           redis::Xautoclaim{.key = group.stream,
@@ -302,7 +302,7 @@ Outcome<bool> RedisClient::acknowledge(const Group& group, const Entry& entry) {
 }
 
 Outcome<bool> RedisClient::dead_letter(const std::string& stream, const Entry& entry) {
-    const MessageId message = connection_->backstage().subject(entry.about());
+    const MessageId message = connection_->system_context().subject(entry.about());
     return outcome_of<bool>(
         connection_->send(Operation::xadd_dead, entry.about(),
                           redis::Xadd{.key = stream,
@@ -357,7 +357,7 @@ Outcome<std::optional<std::string>> RedisClient::get(const std::string& key) {
 
 Outcome<std::vector<PendingEntry>> RedisClient::pending(const Group& group, Duration idle,
                                                         int count) {
-    connection_->backstage().note_patience(idle);
+    connection_->system_context().note_patience(idle);
     return outcome_of<std::vector<PendingEntry>>(
         connection_->send(Operation::xpending, {},
                           redis::XpendingRange{.key = group.stream,
@@ -396,7 +396,7 @@ Outcome<bool> RedisClient::add_and_acknowledge(const std::string& stream, const 
                           .label = connection_->label_of(fields.front().second)};
     return outcome_of<bool>(
         connection_->send(model::number(Operation::exec),
-                          connection_->backstage().subject(subject_of(entry)), {}, {},
+                          connection_->system_context().subject(subject_of(entry)), {}, {},
                           [&](auto& commands) {
                               commands.push_back(redis::Multi{});
                               commands.push_back(add);
@@ -611,7 +611,7 @@ Outcome<bool> RedisClient::delete_entry(const std::string& stream, const Entry& 
 Redis::Redis(System& system) : Redis(system, Commands::streams) {}
 
 Redis::Redis(System& system, Commands commands)
-    : server_(std::make_unique<Server>(system.backstage().world())), system_(system) {
+    : server_(std::make_unique<Server>(system.system_context().world())), system_(system) {
     model::RedisService& service = server_->service;
     if (system.world().find_node(model::redis_node_name))
         throw std::logic_error("a system has one Redis at most");
@@ -622,7 +622,7 @@ Redis::Redis(System& system, Commands commands)
         for (const std::string_view name : further_operations) system.world().operation(name);
         model::ScriptedRedis& scripted =
             server_->scripted.emplace(system.world(), service, [&system](std::string_view member) {
-                return message_in(system.backstage(), member) != sim::Subject::none;
+                return message_in(system.system_context(), member) != sim::Subject::none;
             });
         node.service = &scripted;
         part = &scripted;
@@ -637,7 +637,7 @@ void Redis::publish(std::string stream, Fields fields) {
     const std::string about = fields.front().second;
     std::string says = stream;
     for (const auto& [name, value] : fields) says += fmt::format(" {}={}", name, value);
-    system_.backstage().add_message(
+    system_.system_context().add_message(
         about,
         [this, about, stream = std::move(stream), fields = std::move(fields)] {
             model::RedisService& service = server_->service;
@@ -654,7 +654,7 @@ void Redis::publish(std::string stream, Fields fields) {
 
 RedisClient Redis::client(Duration timeout) {
     return RedisClient(std::make_shared<RedisConnection>(
-        caller(), system_.backstage(), server_->service,
+        caller(), system_.system_context(), server_->service,
         server_->scripted ? &*server_->scripted : nullptr, timeout));
 }
 

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <utility>
 
-#include "scenarios/own/backstage.h"
 #include "scenarios/own/redis.h"
+#include "scenarios/own/system_context.h"
 #include "scenarios/own/waiting_line.h"
 #include "sim/choices.h"
 #include "sim/inbox.h"
@@ -28,18 +28,18 @@ public:
 
     /// The server handles up to `at_a_time` requests concurrently.
     Server(System& system, std::string name, int at_a_time = 8)
-        : backstage_(system.backstage()),
-          world_(backstage_.world()),
+        : system_context_(system.system_context()),
+          world_(system_context_.world()),
           name_(std::move(name)),
           inbox_(std::make_unique<Inbox>(world_, &hash_of)) {
         const auto boot = [this, at_a_time](sim::World& world, sim::NodeId node) {
             for (int handler = 0; handler < at_a_time; ++handler)
                 world.spawn(node, [this](sim::Process& self) {
-                    backstage_.run(self, [&] { serve(self); });
+                    system_context_.run(self, [&] { serve(self); });
                 });
         };
-        node_ = system.backstage().add_node({.name = name_, .boot = boot, .service = inbox_.get()},
-                                            scenarios::Role::service);
+        node_ = system.system_context().add_node(
+            {.name = name_, .boot = boot, .service = inbox_.get()}, scenarios::Role::service);
     }
     Server(const Server&) = delete;
     Server& operator=(const Server&) = delete;
@@ -62,12 +62,13 @@ public:
         /// Blocks until the reply arrives, or the request is refused or lost. See Outcome.
         Outcome<Reply> call(std::string_view operation, Request request) {
             const own::OneAtATime::Turn turn(*turns_);
-            return sim::request(caller(server_.name_), server_.inbox_->exchanges(),
-                                {.connection = connection_,
-                                 .operation = server_.number_of(operation),
-                                 .subject = server_.backstage_.subject(own::subject_in(request)),
-                                 .timeout = timeout_},
-                                std::move(request));
+            return sim::request(
+                caller(server_.name_), server_.inbox_->exchanges(),
+                {.connection = connection_,
+                 .operation = server_.number_of(operation),
+                 .subject = server_.system_context_.subject(own::subject_in(request)),
+                 .timeout = timeout_},
+                std::move(request));
         }
 
     private:
@@ -107,7 +108,7 @@ private:
         }
     }
 
-    own::Backstage& backstage_;
+    own::SystemContext& system_context_;
     sim::World& world_;
     std::string name_;
     std::unique_ptr<Inbox> inbox_;

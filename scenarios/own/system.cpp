@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "scenarios/json/units.h"
-#include "scenarios/own/backstage.h"
+#include "scenarios/own/system_context.h"
 
 namespace redeliver {
 
@@ -26,59 +26,62 @@ std::size_t own::next_event_index() {
     return count++;
 }
 
-System::System() : backstage_(own::Backstage::current()) {}
+System::System() : system_context_(own::SystemContext::current()) {}
 
 void System::actor(std::string name, std::function<void()> body) {
     const auto boot = [this, body = std::move(body)](sim::World& world, sim::NodeId node) {
-        world.spawn(node, [this, &body](sim::Process& self) { backstage_.run(self, body); });
+        world.spawn(node, [this, &body](sim::Process& self) { system_context_.run(self, body); });
     };
-    backstage_.add_node({.name = std::move(name), .boot = boot}, scenarios::Role::actor);
+    system_context_.add_node({.name = std::move(name), .boot = boot}, scenarios::Role::actor);
 }
 
 // A trial needs only the values of the settings. Their descriptions are built only when the system
 // is constructed to collect its declarations (`is_declaring`).
 
 Duration System::setting(std::string_view name, Duration usual, const About& about) {
-    if (backstage_.is_declaring()) backstage_.declare(own::duration_setting(name, usual, about));
-    const std::string* const value = backstage_.value_of(name);
+    if (system_context_.is_declaring())
+        system_context_.declare(own::duration_setting(name, usual, about));
+    const std::string* const value = system_context_.value_of(name);
     return value == nullptr ? usual : scenarios::json::parse_duration(*value).value_or(usual);
 }
 
 int System::setting(std::string_view name, int usual, const About& about) {
-    if (backstage_.is_declaring()) backstage_.declare(own::number_setting(name, usual, about));
-    const std::string* const value = backstage_.value_of(name);
+    if (system_context_.is_declaring())
+        system_context_.declare(own::number_setting(name, usual, about));
+    const std::string* const value = system_context_.value_of(name);
     return value == nullptr ? usual : std::stoi(*value);
 }
 
 std::string System::setting(std::string_view name, std::string_view usual,
                             std::initializer_list<std::string_view> words, const About& about) {
-    if (backstage_.is_declaring()) backstage_.declare(own::word_setting(name, usual, words, about));
-    const std::string* const value = backstage_.value_of(name);
+    if (system_context_.is_declaring())
+        system_context_.declare(own::word_setting(name, usual, words, about));
+    const std::string* const value = system_context_.value_of(name);
     return value == nullptr ? std::string(usual) : *value;
 }
 
 Distribution System::setting(std::string_view name, const Distribution& usual, const About& about) {
-    if (backstage_.is_declaring()) {
+    if (system_context_.is_declaring()) {
         own::DeclaredSetting declared = own::distribution_setting(name, usual, about);
-        const std::string* const value = backstage_.value_of(name);
+        const std::string* const value = system_context_.value_of(name);
         if (value != nullptr) declared.distribution = own::parse_distribution(*value);
-        backstage_.declare(std::move(declared));
+        system_context_.declare(std::move(declared));
     }
-    return backstage_.distribution_of(name);
+    return system_context_.distribution_of(name);
 }
 
 void System::limits_attempts_to(int attempts) {
-    backstage_.retry_loops().set_limit(static_cast<std::uint32_t>(std::max(attempts, 1)));
+    system_context_.retry_loops().set_limit(static_cast<std::uint32_t>(std::max(attempts, 1)));
 }
 
 void System::has_capacity(int at_a_time, Duration mean_work_time, std::string setting) {
-    backstage_.declare_capacity(
+    system_context_.declare_capacity(
         {static_cast<std::uint64_t>(std::max(at_a_time, 1)), mean_work_time, std::move(setting)});
 }
 
 void System::record_accepted(MessageId message) {
-    const sim::World& trial = backstage_.world();
-    backstage_.promises().on_accepted({trial.recorder().last(), trial.now(), message});
+    const sim::World& trial = system_context_.world();
+    system_context_.promises().on_accepted({trial.recorder().last(), trial.now(), message});
 }
 
 Duration System::time_for(MessageId message, const Distribution& time) {
@@ -87,16 +90,16 @@ Duration System::time_for(MessageId message, const Distribution& time) {
 }
 
 Duration System::longest_work(const Distribution& time) const {
-    return std::max(time.longest(), backstage_.longest_own_work());
+    return std::max(time.longest(), system_context_.longest_own_work());
 }
 
 bool System::is_ordinary(MessageId message) const {
-    return backstage_.arrivals().special(message) == nullptr;
+    return system_context_.arrivals().special(message) == nullptr;
 }
 
 bool System::work_or_fail(MessageId message, const Distribution& time) {
     using model::Content;
-    own::ArrivalFeed::Special* const special = backstage_.arrivals().special(message);
+    own::ArrivalFeed::Special* const special = system_context_.arrivals().special(message);
     const Content content = special == nullptr ? Content::healthy : special->content;
     const bool fails =
         content == Content::flaky ? special->failures_left > 0 : content != Content::healthy;
@@ -107,16 +110,16 @@ bool System::work_or_fail(MessageId message, const Distribution& time) {
     return !fails;
 }
 
-void System::wait_for(Duration time) { backstage_.wait_for(time); }
+void System::wait_for(Duration time) { system_context_.wait_for(time); }
 
-void System::delays_work_by(Duration time) { backstage_.delays_work_by(time); }
+void System::delays_work_by(Duration time) { system_context_.delays_work_by(time); }
 
 void System::refuse(std::string_view setting, const std::string& why) {
-    throw own::Backstage::current().refusal(setting, why);
+    throw own::SystemContext::current().refusal(setting, why);
 }
 
 void System::message(const std::string& about, std::function<void()> send) {
-    backstage_.add_message(about, std::move(send));
+    system_context_.add_message(about, std::move(send));
 }
 
 void System::actors(const std::string& name, int count, const std::function<void(int)>& body) {
@@ -131,33 +134,37 @@ void System::workload(std::string prefix, std::function<void(const Arrival&)> se
 }
 
 void System::workload(std::string prefix, std::string sender, std::function<void()> body) {
-    backstage_.add_workload(std::move(prefix), std::move(sender), std::move(body));
+    system_context_.add_workload(std::move(prefix), std::move(sender), std::move(body));
 }
 
 std::optional<Arrival> System::next_arrival() {
-    return backstage_.next_arrival(running_process("next_arrival()"));
+    return system_context_.next_arrival(running_process("next_arrival()"));
 }
 
-sim::World& System::world() { return backstage_.world(); }
+sim::World& System::world() { return system_context_.world(); }
 
 sim::NodeId System::add_node(const model::Part& part, sim::NodeSpec node, model::Role role) {
-    return backstage_.add_node(std::move(node), role, &part);
+    return system_context_.add_node(std::move(node), role, &part);
 }
 
-Counter System::total(std::string name) { return Counter(backstage_.add_total(std::move(name))); }
+Counter System::total(std::string name) {
+    return Counter(system_context_.add_total(std::move(name)));
+}
 
 Counter System::rare_path(std::string name, std::string meaning) {
-    return Counter(backstage_.add_rare_path(std::move(name), std::move(meaning)));
+    return Counter(system_context_.add_rare_path(std::move(name), std::move(meaning)));
 }
 
 void System::decided(std::string_view setting, MessageId about) {
-    backstage_.note_decision(setting, about);
+    system_context_.note_decision(setting, about);
 }
 
-std::string System::name_of(MessageId message) const { return backstage_.world().text(message); }
+std::string System::name_of(MessageId message) const {
+    return system_context_.world().text(message);
+}
 
 std::optional<MessageId> System::message_named(std::string_view name) const {
-    return backstage_.message(name);
+    return system_context_.message(name);
 }
 
 sim::WallTime System::now() { return running_process("now()").wall_now(); }
@@ -169,7 +176,7 @@ void System::work(MessageId about, Duration time, model::WorkResult result) {
     const sim::Subject subject = about == MessageId::none ? sim::subject_of(self.node()) : about;
     const std::uint32_t execution = self.world().performed(subject, model::work_operation) + 1;
     self.record(subject, model::WorkStarted{.consumer = sim::Name::none, .execution = execution});
-    const auto* const special = own::Backstage::of(self).arrivals().special(about);
+    const auto* const special = own::SystemContext::of(self).arrivals().special(about);
     self.work(model::work_operation, subject,
               special == nullptr ? time : special->work_time.value_or(time));
     self.record(
@@ -179,62 +186,62 @@ void System::work(MessageId about, Duration time, model::WorkResult result) {
 
 void System::spawn(std::function<void()> body) {
     running_process("spawn()");
-    own::Backstage::spawn(std::move(body));
+    own::SystemContext::spawn(std::move(body));
 }
 
 void System::crash() { running_process("crash()").die({}); }
 
 void System::in_the_end(std::string name, std::string sentence,
                         std::function<std::optional<std::string>()> found) {
-    backstage_.promises().add(std::move(name), std::move(sentence), std::move(found));
+    system_context_.promises().add(std::move(name), std::move(sentence), std::move(found));
 }
 
 void System::each_in_the_end(std::string name, std::string sentence,
                              std::function<std::optional<std::string>(MessageId)> found) {
-    backstage_.promises().add(std::move(name), std::move(sentence), std::move(found));
+    system_context_.promises().add(std::move(name), std::move(sentence), std::move(found));
 }
 
 void System::in_the_end(std::string name, std::string sentence,
                         std::function<std::optional<std::string>()> found,
                         std::function<bool()> was_tested) {
     in_the_end(std::move(name), std::move(sentence), std::move(found));
-    backstage_.promises().last_is_tested_if(std::move(was_tested));
+    system_context_.promises().last_is_tested_if(std::move(was_tested));
 }
 
 void System::each_in_the_end(std::string name, std::string sentence,
                              std::function<std::optional<std::string>(MessageId)> found,
                              std::function<bool()> was_tested) {
     each_in_the_end(std::move(name), std::move(sentence), std::move(found));
-    backstage_.promises().last_is_tested_if(std::move(was_tested));
+    system_context_.promises().last_is_tested_if(std::move(was_tested));
 }
 
-void System::counts_as_accepted(std::string_view table) { backstage_.accept_rows(table); }
+void System::counts_as_accepted(std::string_view table) { system_context_.accept_rows(table); }
 
-void System::meet(const own::EventKind& kind) { backstage_.meet(kind); }
+void System::meet(const own::EventKind& kind) { system_context_.meet(kind); }
 
 own::Moment System::note(std::string_view event, const std::optional<std::string>& about,
                          const std::string& says) {
-    return backstage_.note(event, about, says);
+    return system_context_.note(event, about, says);
 }
 
 void System::tell(const own::EventKind& kind, const own::Moment& moment, const void* value) {
-    backstage_.promises().on_event(backstage_.meet(kind).channel, moment, 1, value);
+    system_context_.promises().on_event(system_context_.meet(kind).channel, moment, 1, value);
 }
 
 void System::record_stored(const own::EventKind& kind, MessageId about, const model::Stored& stored,
                            const void* value) {
-    backstage_.store(kind, about, stored, value);
+    system_context_.store(kind, about, stored, value);
 }
 
 void System::count_rows(std::string_view table, const own::EventKind& kind, const void* value) {
-    backstage_.count_rows(table, kind, value);
+    system_context_.count_rows(table, kind, value);
 }
 
-void System::promise(const own::PromiseTerms& terms) { backstage_.add_promise(terms); }
+void System::promise(const own::PromiseTerms& terms) { system_context_.add_promise(terms); }
 
 void System::promise(std::string name, std::string sentence, std::string_view event,
                      std::function<std::optional<std::string>(const void*)> found) {
-    backstage_.promises().add(std::move(name), std::move(sentence), event, std::move(found));
+    system_context_.promises().add(std::move(name), std::move(sentence), event, std::move(found));
 }
 
 }  // namespace redeliver

@@ -58,7 +58,7 @@ private:
 
 namespace own {
 
-class Backstage;
+class SystemContext;
 
 /// When an event was recorded, and which message (its subject) it is about.
 struct Moment {
@@ -278,7 +278,7 @@ public:
                          model::Role role = model::Role::broker);
     sim::World& world();
 
-    own::Backstage& backstage() { return backstage_; }
+    own::SystemContext& system_context() { return system_context_; }
 
 protected:
     System();
@@ -489,7 +489,7 @@ private:
                        const void* value);
     void count_rows(std::string_view table, const own::EventKind& kind, const void* value);
 
-    own::Backstage& backstage_;
+    own::SystemContext& system_context_;
 };
 
 }  // namespace redeliver

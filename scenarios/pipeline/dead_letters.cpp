@@ -151,10 +151,11 @@ std::string topic_of(const Design& design, const Queue& queue) {
     return groups.empty() ? queue.name : "%DLQ%" + groups.front();
 }
 
-DeadLetters::DeadLetters(const Design& design, DeadLetterOwners& owners, own::Backstage& backstage)
-    : design_(design), owners_(owners), backstage_(backstage) {
+DeadLetters::DeadLetters(const Design& design, DeadLetterOwners& owners,
+                         own::SystemContext& system_context)
+    : design_(design), owners_(owners), system_context_(system_context) {
     const bool has_final = std::ranges::any_of(design.queues, &Queue::is_final);
-    sim::Recorder& recorder = backstage.world().recorder();
+    sim::Recorder& recorder = system_context.world().recorder();
     if (design.broker.kind == BrokerKind::rocketmq)
         recorder.add_sink(*this, has_final ? sim::kinds_of<RocketDeadLetter, RocketPublished>
                                            : sim::kinds_of<RocketDeadLetter>);
@@ -170,7 +171,7 @@ void DeadLetters::observe(const sim::Step& step) {
     if (const auto* const each = step.as<RocketDeadLetter>()) name = each->fields.place;
     if (const auto* const each = step.as<RocketPublished>()) name = each->fields.place;
     if (name == sim::Name::none) return;
-    const std::string_view place = backstage_.world().names().text(name);
+    const std::string_view place = system_context_.world().names().text(name);
     // Strip the suffix that brokers add to the name: `.fifo`, a subscription or a queue number.
     const std::string_view stem = place.substr(0, place.find_first_of("./-"));
     for (const Queue& queue : design_.queues)
@@ -187,7 +188,7 @@ void DeadLetters::observe(const sim::Step& step) {
 
 void DeadLetters::observe_in(const Queue& dead, const sim::Step& step) {
     if (!dead.is_final) return;
-    const std::string_view node = backstage_.world().node(step.actor).spec.name;
+    const std::string_view node = system_context_.world().node(step.actor).spec.name;
     if (const Handler* const sender = find_named(design_.handlers, node.substr(0, node.rfind('-'))))
         owners_.emplace(step.subject, owner_name(*sender));
     else
@@ -196,8 +197,8 @@ void DeadLetters::observe_in(const Queue& dead, const sim::Step& step) {
     // Handlers publish to this queue, so the broker reports an ordinary publish. Report it to the
     // promises as a dead letter.
     if (step.kind == QueuePublished::kind || step.kind == RocketPublished::kind)
-        backstage_.promises().on_broker(model::Meaning::dead_lettered,
-                                        {step.number, step.at, step.subject});
+        system_context_.promises().on_broker(model::Meaning::dead_lettered,
+                                             {step.number, step.at, step.subject});
 }
 
 bool DeadLetters::is_given_up(MessageId message) const {

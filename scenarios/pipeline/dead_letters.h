@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "scenarios/own/backstage.h"
+#include "scenarios/own/system_context.h"
 #include "scenarios/pipeline/design.h"
 
 namespace redeliver::pipeline {
@@ -34,7 +34,7 @@ inline const std::string& owner_name(const Handler& handler) {
 class DeadLetters final : private sim::StepSink {
 public:
     /// Watches the broker, and adds each dead letter to `owners` before any promise sees it.
-    DeadLetters(const Design& design, DeadLetterOwners& owners, own::Backstage& backstage);
+    DeadLetters(const Design& design, DeadLetterOwners& owners, own::SystemContext& system_context);
 
     bool is_given_up(MessageId message) const;
     /// Whether the message may lack `effect` because it was dead-lettered. `effect` names a table
@@ -47,7 +47,7 @@ private:
 
     const Design& design_;
     DeadLetterOwners& owners_;
-    own::Backstage& backstage_;
+    own::SystemContext& system_context_;
 };
 
 }  // namespace redeliver::pipeline

@@ -64,7 +64,7 @@ public:
 
 private:
     void at_end(sim::Instant) override {
-        const properties::Inputs& inputs = evidence_.backstage.inputs();
+        const properties::Inputs& inputs = evidence_.system_context.inputs();
         const Table* const table = find_named(evidence_.design.tables, name_);
         if (promise_.kind == only_if || promise_.kind == only_after ||
             promise_.kind == never_with) {
@@ -91,7 +91,9 @@ private:
         return state.is_owed() && !state.is_dead;
     }
 
-    std::string text(MessageId message) const { return evidence_.backstage.world().text(message); }
+    std::string text(MessageId message) const {
+        return evidence_.system_context.world().text(message);
+    }
 
     // Checks of the rows and calls of one message.
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "scenarios/own/backstage.h"
+#include "scenarios/own/system_context.h"
 #include "sim/inbox.h"
 
 namespace redeliver::pipeline {
@@ -39,10 +39,10 @@ public:
         const auto boot = [this, &system](sim::World& world, sim::NodeId node) {
             world.spawn(node, [this, &system](sim::Process& self) {
                 threads_ = idle_ = 1;
-                system.backstage().run(self, [this] { run_thread(start_()); });
+                system.system_context().run(self, [this] { run_thread(start_()); });
             });
         };
-        node_ = system.backstage().add_node(
+        node_ = system.system_context().add_node(
             {.name = std::move(name), .boot = boot, .service = &inbox_}, role);
     }
     Endpoint(const Endpoint&) = delete;

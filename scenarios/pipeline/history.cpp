@@ -15,8 +15,8 @@ properties::Occurrence occurrence_of(const own::Moment& moment) {
 
 }  // namespace
 
-History::History(const Design& design, own::Backstage& backstage)
-    : design_(design), backstage_(backstage) {
+History::History(const Design& design, own::SystemContext& system_context)
+    : design_(design), system_context_(system_context) {
     const auto keep = [&](const std::string& name) {
         const Table* const table = find_named(design.tables, name);
         places_.try_emplace(
@@ -86,7 +86,7 @@ void History::record_write(std::size_t table, RowChange change, model::database:
 }
 
 void History::record_effect(const Effect& effect, const own::Moment& moment) {
-    model::Recording* const recording = backstage_.annotated();
+    model::Recording* const recording = system_context_.annotated();
     if (recording == nullptr || effect.name == inbox_table) return;
     recording->effects[moment.subject].push_back(
         {effect.name, noun_of(design_, effect),
@@ -94,7 +94,7 @@ void History::record_effect(const Effect& effect, const own::Moment& moment) {
 }
 
 void History::note_counted(const std::string& place, const own::Moment& moment) {
-    model::Recording* const recording = backstage_.annotated();
+    model::Recording* const recording = system_context_.annotated();
     if (recording == nullptr || place.empty()) return;
     for (const Promise& promise : design_.promises)
         if (promise.effect.name == place || promise.other.name == place)
@@ -102,7 +102,7 @@ void History::note_counted(const std::string& place, const own::Moment& moment) 
 }
 
 void History::erase_effects(const std::string& place, MessageId message) {
-    if (model::Recording* const recording = backstage_.annotated();
+    if (model::Recording* const recording = system_context_.annotated();
         recording != nullptr && !place.empty())
         std::erase_if(recording->effects[message],
                       [&](const model::Recording::Effect& each) { return each.place == place; });
@@ -111,14 +111,14 @@ void History::erase_effects(const std::string& place, MessageId message) {
 void History::on_row(std::size_t table, RowChange change, model::database::RowView row,
                      const own::Moment& moment) {
     const std::string& name = design_.tables[table].name;
-    if (backstage_.annotated() != nullptr) {
+    if (system_context_.annotated() != nullptr) {
         record_write(table, change, row, moment);
         note_counted(name, moment);
         // The inbox's status column holds a handler's name, so describe the row without it.
         if (name == inbox_table && change == RowChange::inserted)
-            backstage_.annotated()->remarks[moment.step].sentence =
+            system_context_.annotated()->remarks[moment.step].sentence =
                 "postgres commits a row in " + name + " for " +
-                backstage_.world().text(moment.subject);
+                system_context_.world().text(moment.subject);
         if (change == RowChange::inserted) record_effect({name}, moment);
         if (change == RowChange::updated) record_effect({name, std::string(row[1].text())}, moment);
         if (change == RowChange::deleted || change == RowChange::lost)
@@ -164,7 +164,7 @@ void History::on_keyed_row(Place& place, RowChange change, model::database::RowV
     const KeyedRow before = row_of(place.name, key);
     const auto seen = place.seen.find(moment.subject);
     std::vector<Instance>& entries = place.entries[moment.subject];
-    if (model::Recording* const recording = backstage_.annotated();
+    if (model::Recording* const recording = system_context_.annotated();
         recording != nullptr && !place.updates[key].empty())
         recording->remarks[moment.step].depends_on = place.updates[key].back().when.step;
     place.updates[key].push_back({.when = occurrence_of(moment),
@@ -203,7 +203,7 @@ void History::count(Place& place, const own::Moment& moment) {
     for (const Instance& entry : place.entries[moment.subject])
         if (!entry.is_lost) ++of_child[std::max(entry.child, 1U) - 1];
     const auto [fewest, most] = std::ranges::minmax(of_child);
-    own::PromiseBook& book = backstage_.promises();
+    own::PromiseBook& book = system_context_.promises();
     for (const auto& [kind, now] : {std::pair{Count::most, most},
                                     {Count::fewest, fewest},
                                     {Count::strict, most > 1 ? most : fewest}}) {

@@ -12,7 +12,7 @@
 
 #include "model/database/rows/results.h"
 #include "properties/delivery/fold.h"
-#include "scenarios/own/backstage.h"
+#include "scenarios/own/system_context.h"
 #include "scenarios/pipeline/design.h"
 #include "scenarios/pipeline/statements.h"
 
@@ -53,7 +53,7 @@ public:
     /// 1, and otherwise the lowest, so it is 1 only if every child has exactly one effect.
     enum class Count : std::uint8_t { most, fewest, strict };
 
-    History(const Design& design, own::Backstage& backstage);
+    History(const Design& design, own::SystemContext& system_context);
 
     /// The name of the event under which this count is reported to the PromiseBook.
     static std::string event_of(const std::string& effect, Count count);
@@ -115,7 +115,7 @@ private:
     void count(Place& place, const own::Moment& moment);
 
     const Design& design_;
-    own::Backstage& backstage_;
+    own::SystemContext& system_context_;
     std::map<std::string, Place, std::less<>> places_;
     /// The writes to each table, by table index and message. Filled only if the trial is recorded.
     /// Keyed tables use Place::updates instead.

@@ -220,7 +220,7 @@ void Interpreter::remark_on_branch(const Step& step, const std::optional<Steps>&
 }
 
 void Interpreter::note_line(std::size_t line) {
-    model::Recording* const recording = system_.backstage().annotated();
+    model::Recording* const recording = system_.system_context().annotated();
     if (recording == nullptr) return;
     line_ = line;
     recording->handler_lines = system_.design.lines;
@@ -231,7 +231,7 @@ void Interpreter::note_line(std::size_t line) {
 
 void Interpreter::note_end() {
     note_line(line_);
-    if (model::Recording* const recording = system_.backstage().annotated())
+    if (model::Recording* const recording = system_.system_context().annotated())
         recording->positions[message_].back().is_finished = true;
 }
 
@@ -407,7 +407,7 @@ Interpreter::Outcome Interpreter::run_statement(const Step& step, std::uint32_t 
     }
     const auto answer = send_statement(database(), step, parameters_of(step, child));
     if (const Result result = result_of(answer); result != Result::done) return {result};
-    if (system_.backstage().annotated() != nullptr) {
+    if (system_.system_context().annotated() != nullptr) {
         // Remove the SQL from the explanation, because the story's author wrote steps and not SQL.
         system_.last_remark(message_)->sentence.clear();
         if (is_write(step) && is_in_transaction_ && answer->affected > 0)
@@ -428,7 +428,7 @@ Interpreter::Outcome Interpreter::run_statement(const Step& step, std::uint32_t 
     }
     // Note the miss even without an `if_missing` branch. For example, a cancellation that comes too
     // early changes no row, so the trace would not show it otherwise.
-    if (system_.backstage().annotated() != nullptr)
+    if (system_.system_context().annotated() != nullptr)
         note_finding(missing_row_text(step),
                      system_.history.write_behind_miss(step, {message_, child}));
     return {.branch = &step.if_missing};
@@ -449,7 +449,7 @@ Interpreter::Outcome Interpreter::after_keyed(const Step& step, const SqlAnswer&
                                                 fields[2].integer()};
     const bool is_met = meets_conditions(step, row, system_.version_of(message_));
     system_.record(message_, RowRead{});
-    if (system_.backstage().annotated() != nullptr) {
+    if (system_.system_context().annotated() != nullptr) {
         const std::string values = fmt::format(
             "{}version={} counter={}", row.status == "new" ? "" : "status=" + row.status + " ",
             row.version, row.counter);
@@ -494,7 +494,7 @@ Result Interpreter::call(const Step& step, std::uint32_t child) {
 
 Result Interpreter::publish(const Step& step, std::uint32_t child) {
     own::ArrivalFeed::Special* const special =
-        step.can_reject ? system_.backstage().arrivals().special(message_) : nullptr;
+        step.can_reject ? system_.system_context().arrivals().special(message_) : nullptr;
     const bool is_poison = special != nullptr && special->content == model::Content::poison;
     if (is_poison || (special != nullptr && special->content == model::Content::flaky &&
                       special->failures_left > 0)) {

@@ -42,7 +42,7 @@ Interpreter::Outcome Interpreter::run_mark(const Step& step, std::uint32_t child
         } else if (model::Recording::Remark* const remark = system_.last_remark(message_)) {
             note_result(step, "deletes the mark");
             const sim::Step* const set =
-                released ? system_.backstage().annotated()->find(released.mapped()) : nullptr;
+                released ? system_.system_context().annotated()->find(released.mapped()) : nullptr;
             if (set != nullptr && set->subject != message_) {
                 remark->depends_on = set->number;
                 remark->text = " of " + system_.name_of(set->subject);
@@ -64,11 +64,11 @@ Interpreter::Outcome Interpreter::run_mark(const Step& step, std::uint32_t child
 }
 
 void Interpreter::note_new_mark(const Step& step, const std::string& key) {
-    if (system_.backstage().annotated() == nullptr) return;
+    if (system_.system_context().annotated() == nullptr) return;
     const sim::StepNumber reply = system_.world().recorder().last_about(message_).number;
     const auto earlier = system_.held_marks.find(key);
     if (earlier != system_.held_marks.end()) {
-        const sim::Instant set_at = system_.backstage().annotated()->find(earlier->second)->at;
+        const sim::Instant set_at = system_.system_context().annotated()->find(earlier->second)->at;
         note_finding(system_.world().now() - set_at >= step.after
                          ? "sets the mark, because the earlier one has expired"
                          : "sets the mark, because the earlier one is gone",

@@ -77,8 +77,8 @@ std::vector<scenarios::HandlerStep> steps_to_pin(const Design& design) {
 }
 
 void PinnedSteps::find() {
-    sim::World& world = backstage_.world();
-    for (const sim::Fault& fault : backstage_.plan().faults) {
+    sim::World& world = system_context_.world();
+    for (const sim::Fault& fault : system_context_.plan().faults) {
         const auto* const when = std::get_if<sim::AtStep>(&fault.when);
         if (when == nullptr || !when->operation.starts_with(scenarios::handler_step_prefix))
             continue;
@@ -96,11 +96,11 @@ void PinnedSteps::find() {
 }
 
 PinnedSteps::Failure PinnedSteps::before(Execution& execution) {
-    if (model::Recording* const recording = backstage_.annotated())
+    if (model::Recording* const recording = system_context_.annotated())
         add_to_recording(execution, *recording);
     if (const auto found = steps_.find(&execution.step); found != steps_.end()) {
         const auto& [operation, request] = found->second;
-        sim::World& world = backstage_.world();
+        sim::World& world = system_context_.world();
         const MessageId message = execution.item.message;
         execution.address = {operation, message, world.count(message, operation)};
         if (request) world.injector().redirect_drops(*execution.address, *request);
@@ -111,16 +111,16 @@ PinnedSteps::Failure PinnedSteps::before(Execution& execution) {
 PinnedSteps::Failure PinnedSteps::fire(const Execution& execution, sim::Point point) {
     const std::uint32_t fired =
         execution.address
-            ? backstage_.world()
+            ? system_context_.world()
                   .injector()
                   .inject_in_process(*sim::Process::current(), *execution.address, point)
                   .failed_by
             : sim::no_fault;
     if (fired != sim::no_fault) {
-        const auto& fault = std::get<sim::Fail>(backstage_.plan().faults[fired].what);
+        const auto& fault = std::get<sim::Fail>(system_context_.plan().faults[fired].what);
         const bool repeats = fault.repeat != sim::Fail::Repeat::never;
         if (repeats || is_validation(execution.step))
-            backstage_.count_as_poison(execution.item.message);
+            system_context_.count_as_poison(execution.item.message);
         if (!repeats) return fault.with;
         repeated_.push_back({fault, point, execution});
     }
@@ -156,7 +156,7 @@ void PinnedSteps::add_to_recording(const Execution& execution, model::Recording&
          .message = execution.item.message,
          .occurrence = ++occurrences_[{operation, execution.item.message}],
          .node = sim::Process::current()->node(),
-         .next_step = backstage_.world().recorder().last() + 1,
+         .next_step = system_context_.world().recorder().last() + 1,
          .has_tries = step.tries > 1});
 }
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "scenarios/own/backstage.h"
+#include "scenarios/own/system_context.h"
 #include "scenarios/pipeline/design.h"
 
 namespace redeliver::pipeline {
@@ -32,8 +32,8 @@ public:
     /// The failure to inject into the step, or nullopt if the step runs normally.
     using Failure = std::optional<sim::Fail::With>;
 
-    PinnedSteps(const Design& design, own::Backstage& backstage)
-        : design_(design), backstage_(backstage) {}
+    PinnedSteps(const Design& design, own::SystemContext& system_context)
+        : design_(design), system_context_(system_context) {}
 
     /// Finds the steps that have a pinned fault, and registers an operation for each in the world.
     /// Call it after all servers have registered their operations.
@@ -41,7 +41,7 @@ public:
 
     /// True if no fault is pinned to a step and the trial is not recorded, as in most trials.
     /// `before` and `after` can then be skipped.
-    bool is_idle() const { return steps_.empty() && backstage_.annotated() == nullptr; }
+    bool is_idle() const { return steps_.empty() && system_context_.annotated() == nullptr; }
     // Call `before` and `after` from the process that runs the step.
     Failure before(Execution& execution);
     Failure after(const Execution& execution) { return fire(execution, sim::Point::after_apply); }
@@ -66,7 +66,7 @@ private:
     void add_to_recording(const Execution& execution, model::Recording& recording);
 
     const Design& design_;
-    own::Backstage& backstage_;
+    own::SystemContext& system_context_;
     std::map<const Step*, Pinned> steps_;
     std::vector<Repeated> repeated_;
     /// How often each step has run, by operation and message. Filled only if the trial is recorded.

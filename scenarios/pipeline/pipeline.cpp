@@ -116,11 +116,11 @@ Pipeline::Pipeline(const Design& of) : design(of) {
         });
     add_promises();
     declare_times();
-    if (backstage().is_declaring()) declare_capacity();
+    if (system_context().is_declaring()) declare_capacity();
     pinned_steps.find();
-    backstage().covered().resize(design.coverage_points.size());
-    backstage().count_repeated_work_with([this] { return worked_twice_.size(); });
-    backstage().hide_fields({"message", "due", "status=new"});
+    system_context().covered().resize(design.coverage_points.size());
+    system_context().count_repeated_work_with([this] { return worked_twice_.size(); });
+    system_context().hide_fields({"message", "due", "status=new"});
 }
 
 std::uint64_t& Pipeline::pieces_of(const Handler& handler, Item item) {
@@ -130,7 +130,7 @@ std::uint64_t& Pipeline::pieces_of(const Handler& handler, Item item) {
 void Pipeline::note_work(const Handler& handler, std::size_t piece, Item item) {
     // Ignore killer messages, which crash their worker. Their work fails too, but never gets to
     // call note_failed_work, so it would count as repeated work.
-    const auto* const special = backstage().arrivals().special(item.message);
+    const auto* const special = system_context().arrivals().special(item.message);
     if (special != nullptr && special->content == model::Content::killer) return;
     std::uint64_t& pieces = pieces_of(handler, item);
     if ((pieces & bit_of(piece)) != 0) worked_twice_.insert(item.message);
@@ -166,7 +166,7 @@ void Pipeline::add_stores() {
 
 void Pipeline::load_keyed_rows() {
     versions_.emplace();
-    for (const scenarios::Message& message : backstage().plan().messages)
+    for (const scenarios::Message& message : system_context().plan().messages)
         versions_->emplace(message.session, 0);
     own::DatabaseServer& server = database->server();
     for (const Table& table : design.tables) {
@@ -206,8 +206,8 @@ Answer Pipeline::carry_out(const Service& service, RunningService& running,
         }
         seen->second = elapsed();
     }
-    backstage().store(running.effect, message, {}, nullptr);
-    if (backstage().annotated() != nullptr) remark_on_call(service, request, has_forgotten);
+    system_context().store(running.effect, message, {}, nullptr);
+    if (system_context().annotated() != nullptr) remark_on_call(service, request, has_forgotten);
     history.on_call(service, request.child, {world().recorder().last(), world().now(), message});
     return Answer::ok;
 }
@@ -259,9 +259,9 @@ void Pipeline::add_handler(std::size_t index) {
 
 void Pipeline::add_promises() {
     for (const Table& table : design.tables)
-        backstage().count_rows(table.name, effect_of(table.name), nullptr);
-    if (transport) dead_letters_.emplace(design, transport->dead_letter_owners, backstage());
-    const Evidence evidence{design, backstage(), history,
+        system_context().count_rows(table.name, effect_of(table.name), nullptr);
+    if (transport) dead_letters_.emplace(design, transport->dead_letter_owners, system_context());
+    const Evidence evidence{design, system_context(), history,
                             [this](MessageId message) { return version_of(message); }};
     for (const Promise& promise : design.promises) {
         add_promise(promise, evidence, [this, &promise](MessageId message) {
@@ -272,10 +272,10 @@ void Pipeline::add_promises() {
     // A dead letter satisfies the other promises, so also check that no healthy message was
     // dead-lettered.
     if (has_consumer(design) || has_final_queue(design))
-        backstage().add_promise({.wants = own::PromiseTerms::Wants::deserved_dead_letters,
-                                 .is_excused = [this](MessageId message) {
-                                     return dead_letters_->is_given_up(message);
-                                 }});
+        system_context().add_promise({.wants = own::PromiseTerms::Wants::deserved_dead_letters,
+                                      .is_excused = [this](MessageId message) {
+                                          return dead_letters_->is_given_up(message);
+                                      }});
 }
 
 void Pipeline::declare_times() {
@@ -288,7 +288,7 @@ void Pipeline::declare_times() {
         attempts += queue.attempts;
 
         wait = std::max(wait, queue.retry_delay.value_or(0s));
-        if (backstage().is_declaring())
+        if (system_context().is_declaring())
             setting("timeout of " + queue.name, queue.timeout, {.timer = About::Timer::threshold});
     }
     const auto fails_at_times = [](const Performance& server) {
@@ -326,9 +326,9 @@ void Pipeline::declare_times() {
     }
     // A row that is due later is not in any broker's backlog. Declare the poll as a timer, so that
     // the trial waits for such a row.
-    if (poll > 0s && backstage().is_declaring()) setting("poll", poll + delay);
+    if (poll > 0s && system_context().is_declaring()) setting("poll", poll + delay);
     if (const Duration longest = longest_redis_delay(design);
-        longest > 0s && backstage().is_declaring())
+        longest > 0s && system_context().is_declaring())
         setting("delay", longest);
     if (!design.operations.empty()) wait += design.operations.back().at;
     wait_for(wait + design.user_timeout);
@@ -370,7 +370,7 @@ void Pipeline::declare_capacity() {
             consider(design.queues[handler.queue].partitions, time,
                      "queues." + design.queues[handler.queue].name + ".partitions");
     }
-    if (least) backstage().declare_capacity(*least);
+    if (least) system_context().declare_capacity(*least);
 }
 
 /// Starts a user who sends the message. Users run concurrently. If the design promises `in_order`,
@@ -415,7 +415,7 @@ void Pipeline::run_user(MessageId message) {
             // Without a consumer there are no deliveries, so dead_letters_are_deserved would count
             // as untested. Report the accepted message as delivered.
             if (dead_letters_ && !has_consumer(design) && has_final_queue(design))
-                backstage().promises().on_broker(
+                system_context().promises().on_broker(
                     model::Meaning::delivered, {world().recorder().last(), world().now(), message});
             return record_accepted(message);
         }
@@ -423,10 +423,10 @@ void Pipeline::run_user(MessageId message) {
             not_accepted_.add();
             return record(message, NotAccepted{});
         }
-        if (answer == Answer::failed && backstage().annotated() != nullptr)
+        if (answer == Answer::failed && system_context().annotated() != nullptr)
             last_remark(message)->sentence = "the user gets an error for " + name_of(message);
         remark(message, [] { return "; the user will try again"; });
-        backstage().retry_loops().count_delivery(message, world().now());
+        system_context().retry_loops().count_delivery(message, world().now());
         sleep_for(1s);
     }
 }

@@ -57,13 +57,13 @@ public:
     }
     /// The remark on the last step about the message. Null unless the trial is recorded.
     model::Recording::Remark* last_remark(MessageId message) {
-        model::Recording* const recording = backstage().annotated();
+        model::Recording* const recording = system_context().annotated();
         return recording == nullptr
                    ? nullptr
                    : &recording->remarks[world().recorder().last_about(message).number];
     }
     void cover(PointIndex point) {
-        if (point) backstage().covered()[*point] = 1;
+        if (point) system_context().covered()[*point] = 1;
     }
     /// These two detect repeated work. Call `note_work` before each piece of work, and
     /// `note_failed_work` if it fails. Handlers of one consumer group share the same record.
@@ -71,9 +71,9 @@ public:
     void note_failed_work(const Handler& handler, std::size_t piece, Item item);
 
     const Design& design;
-    PinnedSteps pinned_steps{design, backstage()};
+    PinnedSteps pinned_steps{design, system_context()};
     FailedSends failed_sends{world()};
-    History history{design, backstage()};
+    History history{design, system_context()};
     /// For each mark that is set, by Redis key: the trace step in which the handler got the reply
     /// to its `mark`. Filled only if the trial is recorded.
     std::map<std::string, sim::StepNumber> held_marks;

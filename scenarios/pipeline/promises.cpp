@@ -30,22 +30,22 @@ constexpr std::uint64_t whole_share = 1'000'000;
 /// overload must have their effect within the latency limit. A rejected message counts as a miss.
 class Recovers final : public properties::Completion, private sim::StepSink {
 public:
-    Recovers(const Promise& promise, own::Backstage& backstage, std::string noun)
+    Recovers(const Promise& promise, own::SystemContext& system_context, std::string noun)
         : Completion(std::move(noun)),
           promise_(promise),
-          backstage_(backstage),
+          system_context_(system_context),
           trouble_ends_(sim::at(promise.from)) {
-        backstage.world().recorder().add_sink(*this, sim::kinds_of<sim::FaultFired>);
+        system_context.world().recorder().add_sink(*this, sim::kinds_of<sim::FaultFired>);
     }
 
 private:
     void observe(const sim::Step& step) override {
-        const sim::Fault& fault = backstage_.plan().faults[step.as<sim::FaultFired>()->fault];
+        const sim::Fault& fault = system_context_.plan().faults[step.as<sim::FaultFired>()->fault];
         trouble_ends_ = std::max(trouble_ends_, step.at + sim::length_of(fault.what));
     }
 
     void at_end(sim::Instant) override {
-        const properties::Inputs& inputs = backstage_.inputs();
+        const properties::Inputs& inputs = system_context_.inputs();
         std::uint64_t later = 0;
         std::uint64_t in_time = 0;
         MessageId missed = MessageId::none;
@@ -69,7 +69,7 @@ private:
     }
 
     const Promise& promise_;
-    own::Backstage& backstage_;
+    own::SystemContext& system_context_;
     sim::Instant trouble_ends_;
 };
 
@@ -124,7 +124,7 @@ own::PromiseTerms terms_of(const Promise& promise, const Design& design) {
 void add_promise(const Promise& promise, const Evidence& evidence,
                  std::function<bool(MessageId)> is_excused) {
     const Design& design = evidence.design;
-    own::PromiseBook& book = evidence.backstage.promises();
+    own::PromiseBook& book = evidence.system_context.promises();
     const std::string_view name = own::forever(promise.name);
     if (is_about_state(promise))
         return book.add({name, own::forever(end_sentence(promise, design))},
@@ -150,7 +150,7 @@ void add_promise(const Promise& promise, const Evidence& evidence,
         promise.share == whole_share ? "all" : fmt::format("{}%", promise.share / 1e4),
         with_article(terms.noun), sim::length(promise.latest));
     book.add({.name = name, .promise = own::forever(sentence), .needs_whole_load = true},
-             std::make_unique<Recovers>(promise, evidence.backstage, noun), event, {});
+             std::make_unique<Recovers>(promise, evidence.system_context, noun), event, {});
 }
 
 }  // namespace redeliver::pipeline

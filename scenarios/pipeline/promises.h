@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <functional>
 
-#include "scenarios/own/backstage.h"
+#include "scenarios/own/system_context.h"
 #include "scenarios/pipeline/design.h"
 #include "scenarios/pipeline/history.h"
 
@@ -12,7 +12,7 @@ namespace redeliver::pipeline {
 /// The data that the promises of a trial check. Everything it refers to must outlive the promises.
 struct Evidence {
     const Design& design;
-    own::Backstage& backstage;
+    own::SystemContext& system_context;
     const History& history;
     /// Returns a message's sequence number within its session, from 1.
     std::function<std::uint32_t(MessageId)> version_of;

@@ -77,7 +77,7 @@ public:
 private:
     void handle_batch() {
         is_held_.assign(batch_.size(), true);
-        model::Recording* const recording = system_.backstage().annotated();
+        model::Recording* const recording = system_.system_context().annotated();
         std::vector<sim::StepNumber> deliveries;
         for (std::size_t each = 0; recording != nullptr && each < batch_.size(); ++each)
             deliveries.push_back(
@@ -187,7 +187,7 @@ void remark_on_poll(Pipeline& system, const Poll& poll, const SqlAnswer& answer)
         found.emplace_back(fields[0].text());
         if (fields.size() > 2) found.back() += fmt::format(" (child={})", fields[2].integer());
     }
-    system.backstage().annotated()->remarks[system.world().cause()].sentence = fmt::format(
+    system.system_context().annotated()->remarks[system.world().cause()].sentence = fmt::format(
         "{} polls {}{}{}, and finds {}", sim::Process::current()->name(), poll.table,
         poll.where.empty() ? "" : " for status " + poll.where,
         poll.older_than == 0s ? "" : " (older than " + sim::length(poll.older_than) + ")",
@@ -209,7 +209,7 @@ void poll_table(Pipeline& system, const Handler& handler,
         const Duration latest = System::now() - sim::wall_start - poll.older_than;
         const auto found = interpreter.database().query(poll.select, {latest.count()});
         const std::size_t rows = found.arrived() && found->ok() ? found->rows.size() : 0;
-        if (system.backstage().annotated() != nullptr && found.arrived() && found->ok())
+        if (system.system_context().annotated() != nullptr && found.arrived() && found->ok())
             remark_on_poll(system, poll, found.value());
         bool has_more = removes_rows && rows == handler.batch;
         ++shared->busy_threads;
@@ -218,7 +218,7 @@ void poll_table(Pipeline& system, const Handler& handler,
             const MessageId message = system.message_named(fields[0].text()).value();
             const auto child =
                 static_cast<std::uint32_t>(fields.size() > 2 ? fields[2].integer() : 0);
-            system.backstage().retry_loops().count_delivery(message, system.world().now());
+            system.system_context().retry_loops().count_delivery(message, system.world().now());
             const Result result =
                 interpreter.handle_row({message, child}, fields[1].integer(), source);
             has_more &= result == Result::done;
@@ -230,15 +230,17 @@ void poll_table(Pipeline& system, const Handler& handler,
 }
 
 /// When one handler process starts and stops, given the story's `scale` and `deploy` operations.
-struct Shift {
+struct ProcessSchedule {
     /// Unset if the process never runs again.
     std::optional<Duration> start;
     std::optional<Duration> stop = {};
     Duration down = 1ms;
 };
 
-Shift shift_of(const Design& design, std::size_t handler, std::uint32_t number, Duration now) {
-    Shift shift{design.handlers[handler].count >= number ? std::optional(now) : std::nullopt};
+ProcessSchedule shift_of(const Design& design, std::size_t handler, std::uint32_t number,
+                         Duration now) {
+    ProcessSchedule shift{design.handlers[handler].count >= number ? std::optional(now)
+                                                                   : std::nullopt};
     for (const Operation& each : design.operations) {
         if (each.kind != Operation::Kind::scale || each.target != handler) continue;
         const bool runs = each.to >= number;
@@ -283,7 +285,7 @@ std::unique_ptr<Endpoint> make_api(Pipeline& system, const Handler& handler, std
 
 void run_handler(Pipeline& system, std::size_t index, std::uint32_t number) {
     const Handler& handler = system.design.handlers[index];
-    const Shift shift = shift_of(system.design, index, number, system.elapsed());
+    const ProcessSchedule shift = shift_of(system.design, index, number, system.elapsed());
     if (!shift.start) return;
     if (*shift.start > system.elapsed()) System::sleep_for(*shift.start - system.elapsed());
     const auto shared = std::make_shared<SharedMemory>();
@@ -311,7 +313,7 @@ void run_handler(Pipeline& system, std::size_t index, std::uint32_t number) {
     while (system.elapsed() < deadline &&
            (must_leave ? shared->stopped_threads < handler.concurrency : shared->busy_threads > 0))
         System::sleep_for(10ms);
-    if (model::Recording* const recording = system.backstage().annotated())
+    if (model::Recording* const recording = system.system_context().annotated())
         recording->remarks[system.world().recorder().last() + 1].sentence =
             fmt::format("the operator stops {}{}", sim::Process::current()->name(),
                         shared->busy_threads > 0

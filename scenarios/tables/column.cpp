@@ -40,7 +40,7 @@ struct Unclear {
 };
 
 /// Normalizes a heading for comparison: `Created At` becomes `created_at`.
-std::string without_style(std::string_view name) {
+std::string normalized(std::string_view name) {
     std::string plain;
     for (const char each : name) {
         const bool is_capital = each >= 'A' && each <= 'Z';
@@ -57,7 +57,7 @@ bool is_nothing(std::string_view cell) { return cell.empty() || cell == "-"; }
 bool is_no_heading(std::string_view cell) {
     constexpr std::array<std::string_view, 10> without_value = {
         "nan", "inf", "infinity", "n/a", "na", "null", "nil", "none", "error", "missing"};
-    const std::string word = without_style(cell);
+    const std::string word = normalized(cell);
     const auto is_letter = [](char each) {
         return (each >= 'a' && each <= 'z') || static_cast<unsigned char>(each) >= 0x80;
     };
@@ -69,7 +69,7 @@ bool is_no_heading(std::string_view cell) {
 /// Whether the heading contains one of `words` as a whole word, as `Request Count` contains
 /// `count`.
 bool has_word(std::string_view heading, std::initializer_list<std::string_view> words) {
-    std::string plain = "_" + without_style(heading) + "_";
+    std::string plain = "_" + normalized(heading) + "_";
     for (char& each : plain)
         if (each < 'a' || each > 'z') each = '_';
     return std::ranges::any_of(words, [&](std::string_view word) {
@@ -90,7 +90,7 @@ bool names_a_count(std::string_view heading) {
 
 /// Parses the story's `unit`. Unlike a heading, it can name days: the heading `day` means a date.
 std::optional<sim::Duration> unit_of_story(std::string_view text) {
-    const std::string word = without_style(text);
+    const std::string word = normalized(text);
     if (word == "d" || word == "day" || word == "days") return 24h;
     return unit_named(text);
 }
@@ -310,7 +310,7 @@ private:
                    fmt::format("found '{}', a time of day; write how long it took, such as 90s",
                                printable(cell, 40)));
         if (cell.find(':') != cell.rfind(':')) return amount;
-        const std::string heading = without_style(heading_);
+        const std::string heading = normalized(heading_);
         const auto shows = [&](std::string_view form) {
             return !unit_ && heading.find(form) != std::string::npos;
         };
@@ -351,7 +351,7 @@ private:
     void refuse_total(std::size_t row) const {
         for (const std::string_view cell : table_.row(row).cells)
             for (const std::string_view word : {"total", "sum", "average", "mean", "summe"})
-                if (without_style(cell) == word)
+                if (normalized(cell) == word)
                     refuse(row, fmt::format("found the row '{}', which is no measurement; leave it "
                                             "out",
                                             printable(cell, 40)));
@@ -458,10 +458,10 @@ private:
     }
 
     void take_named() {
-        const std::string wanted = without_style(column_.name);
+        const std::string wanted = normalized(column_.name);
         for (std::size_t row = 0; row < headings(); ++row)
             for (std::size_t column = 0; column < table_.row(row).cells.size(); ++column) {
-                if (without_style(cell_at(row, column)) != wanted) continue;
+                if (normalized(cell_at(row, column)) != wanted) continue;
                 at_ = column;
                 heading_ = cell_at(row, column);
                 first_ = row + 1;

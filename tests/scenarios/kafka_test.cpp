@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "scenarios/own/backstage.h"
+#include "scenarios/own/system_context.h"
 
 namespace redeliver {
 namespace kafka_test {
@@ -55,8 +55,8 @@ protected:
         scenario.faults.until = time;
         const scenarios::Plan plan{.messages = {}, .faults = faults};
         sim::StackPool stacks;
-        own::Backstage trial([this] { return std::make_unique<Actors>(*this); }, scenario, plan, 1,
-                             stacks, {}, nullptr);
+        own::SystemContext trial([this] { return std::make_unique<Actors>(*this); }, scenario, plan,
+                                 1, stacks, {}, nullptr);
         Until until;
         until.end = sim::at(time);
         const sim::Ending ending = trial.world().loop().run(until);

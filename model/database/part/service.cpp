@@ -12,7 +12,7 @@ namespace {
 
 /// The session for admin commands and initial data. It cannot clash with a client's session,
 /// because the network numbers those from 1.
-constexpr database::SessionId stranger{0};
+constexpr database::SessionId admin_session{0};
 
 }  // namespace
 
@@ -26,8 +26,8 @@ DatabaseService::~DatabaseService() = default;
 
 void DatabaseService::load(const database::Statement& statement) {
     constexpr sim::WallTime long_ago = sim::wall_start - std::chrono::days{365};
-    server_.submit(stranger, statement, long_ago, out_);
-    server_.disconnect(stranger, long_ago, out_);
+    server_.submit(admin_session, statement, long_ago, out_);
+    server_.disconnect(admin_session, long_ago, out_);
     out_.clear();
 }
 
@@ -172,10 +172,10 @@ void DatabaseService::relent(std::string_view words) {
 }
 
 void DatabaseService::submit_for_stranger(const database::Statement& statement) {
-    session(stranger).client = node_;
+    session(admin_session).client = node_;
     const sim::WallTime now = world_.wall_now(node_);
-    if (witness_ != nullptr) witness_->submitted(stranger, statement, now);
-    server_.submit(stranger, statement, now, out_);
+    if (witness_ != nullptr) witness_->submitted(admin_session, statement, now);
+    server_.submit(admin_session, statement, now, out_);
     deliver();
 }
 
@@ -217,7 +217,7 @@ void DatabaseService::send_replies() {
 void DatabaseService::send_reply(database::SessionId id, database::Result&& result) {
     const Session& client = session(id);
     if (!result.ok()) report_failure(client, result.state);
-    if (id == stranger || !world_.network().is_owed(client.exchange)) return;
+    if (id == admin_session || !world_.network().is_owed(client.exchange)) return;
     const std::uint64_t content = database::hash(result);
     exchanges_[client.exchange].reply = std::move(result);
     world_.network().reply(client.exchange, content);

@@ -231,7 +231,8 @@ Error ConsumerThreads::commit(const std::vector<PartitionOffset>& offsets, Insta
                     : ask_coordinator(OffsetCommitRequest{member, offsets}, deadline, about).error;
         const bool has_new_epoch =
             error == Error::stale_member_epoch && member_.generation != member.generation;
-        if ((!is_passing(error) && !has_new_epoch) || self().now() >= deadline || is_closed_) break;
+        if ((!is_retriable(error) && !has_new_epoch) || self().now() >= deadline || is_closed_)
+            break;
         self().sleep_for(backoff(failures));
     }
     if (error != Error::none) {

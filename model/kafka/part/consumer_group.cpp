@@ -196,7 +196,7 @@ Duration ConsumerThreads::send_classic_heartbeat() {
     } else {
         handle_group_error(error);
     }
-    return is_passing(error) ? backoff(1) : config_.heartbeat_interval;
+    return is_retriable(error) ? backoff(1) : config_.heartbeat_interval;
 }
 
 Duration ConsumerThreads::send_consumer_heartbeat() {

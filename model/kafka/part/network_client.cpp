@@ -139,12 +139,12 @@ Reply NetworkClient::ask_coordinator_until(const Request& request, Instant deadl
                                            sim::Subject about) {
     for (std::uint32_t failures = 0;; ++failures) {
         Reply reply = ask_coordinator(request, deadline, about);
-        if (!is_passing(reply.error) || is_closed_ || self().now() >= deadline) return reply;
+        if (!is_retriable(reply.error) || is_closed_ || self().now() >= deadline) return reply;
         self().sleep_for(backoff(failures));
     }
 }
 
-bool NetworkClient::is_passing(Error error) {
+bool NetworkClient::is_retriable(Error error) {
     switch (error) {
     case Error::unknown_topic_or_partition:
     case Error::leader_not_available:

@@ -53,7 +53,7 @@ protected:
     /// Retries a request to the coordinator until the deadline, while its error is retriable.
     Reply ask_coordinator_until(const Request& request, Instant deadline,
                                 sim::Subject about = sim::Subject::none);
-    static bool is_passing(Error error);
+    static bool is_retriable(Error error);
 
     Cluster& cluster_;
     sim::NodeId node_;

@@ -162,7 +162,7 @@ void ProducerThreads::handle_result(const Batch& batch, const AppendResult& resu
         return finish(batch, Error::none, result.base_offset);
 
     Queue& queue = queues_.at(batch->partition);
-    bool may_retry = is_passing(error);
+    bool may_retry = is_retriable(error);
     if (error == Error::out_of_order_sequence_number || error == Error::unknown_producer_id) {
         // Either an earlier batch has to be sent again first, or the log has lost one.
         const bool is_first = batch == queue.batches.front();

@@ -189,7 +189,7 @@ void Endpoint::execute(ConnectionId connection) {
     const Request* const next = request(connection);
     sim::ensure(next != nullptr, "a connection has a request when it is executed");
     Connection& own = state_->connections.at(connection);
-    Error error = misdirection(connection);
+    Error error = wrong_node_error(connection);
     if (error == Error::none && next->name() == "SyncGroup")
         error = check_sync_group(state_->call_of(own));
     if (error != Error::none) return refuse(connection, error);
@@ -222,7 +222,7 @@ void Endpoint::refuse(ConnectionId connection, Error error) {
         own.reply = {.closes = true};
 }
 
-Error Endpoint::misdirection(ConnectionId connection) const {
+Error Endpoint::wrong_node_error(ConnectionId connection) const {
     const Connection& own = state_->connections.at(connection);
     const bool is_at_leader = own.peer.is_at_second_node == (state_->node.leader() != node_id);
     return is_at_leader ? Error::none : error_at_other_node(*own.request);

@@ -46,7 +46,7 @@ public:
     /// Responds to the current request with this error, instead of executing it.
     void refuse(ConnectionId connection, Error error);
     /// The error that the request will get because it has reached the wrong node, if any.
-    Error misdirection(ConnectionId connection) const;
+    Error wrong_node_error(ConnectionId connection) const;
     /// Takes the reply, or returns nullopt while a Fetch, JoinGroup or SyncGroup still waits. Try
     /// again after `execute` on any connection, and after `advance`.
     std::optional<Reply> reply(ConnectionId connection);

@@ -46,7 +46,7 @@ void Memberships::reset() {
     assigned_.clear();
 }
 
-bool Memberships::assigns_by_hand() const {
+bool Memberships::uses_manual_assignment() const {
     // A few fetches without a group do not prove manual assignment: a library may read a settings
     // topic before it joins. An empty fetch takes 500 ms, so twelve take about 6 s.
     constexpr std::uint64_t enough_fetches = 12;
@@ -90,7 +90,7 @@ void Memberships::update(Node& node, std::uint16_t port) {
 
 bool Memberships::note_fetch(Node& node, std::uint16_t port, TopicPartition partition,
                              bool is_new) {
-    if (assigns_by_hand()) {
+    if (uses_manual_assignment()) {
         assigned_[port].insert(partition);
         subscribe("", node.topics()[partition.topic].name);
         return true;

@@ -24,10 +24,10 @@ public:
     /// Forgets members and subscriptions, but not whether workers join groups or assign manually.
     void reset();
     void count_fetch() { ++fetch_count_; }
-    bool assigns_by_hand() const;
+    bool uses_manual_assignment() const;
     /// A worker has asked for the offsets of this group, or commits them.
     void note_offsets_of(const std::string& group) { last_offsets_group_ = group; }
-    bool has_no_offsets() const { return assigns_by_hand() && last_offsets_group_.empty(); }
+    bool has_no_offsets() const { return uses_manual_assignment() && last_offsets_group_.empty(); }
     /// The group under which offsets are stored. For manual assignment (an empty name), this is the
     /// last group whose offsets a worker fetched or committed.
     std::string group_with_offsets(const std::string& group) const {

@@ -70,8 +70,9 @@ std::string KafkaProtocol::description() const {
     const auto read = source();
     if (!read) return "Kafka";
     return fmt::format("Kafka: {} {}{}",
-                       memberships_.assigns_by_hand() ? "workers assign themselves"
-                                                      : "group " + quote(read->first) + " reads",
+                       memberships_.uses_manual_assignment()
+                           ? "workers assign themselves"
+                           : "group " + quote(read->first) + " reads",
                        quote(read->second), library_.empty() ? "" : " (" + library_ + ")");
 }
 
@@ -132,7 +133,7 @@ const model::Request* KafkaProtocol::request(ConnectionId connection) {
     if (next == nullptr) return nullptr;
     Client& client = clients_.at(connection);
     if (client.described_for != version_)
-        describe(*next, client, endpoint_->misdirection(connection) != Error::none);
+        describe(*next, client, endpoint_->wrong_node_error(connection) != Error::none);
     client.described_for = version_;
     // Replies keep their order, so a fetch that waits would hold up the requests behind it.
     if (client.request.timeout && buffered(connection) > 0)
@@ -180,7 +181,7 @@ void KafkaProtocol::execute(ConnectionId connection) {
                                                  ? Error::not_enough_replicas
                                                  : Error::coordinator_not_available);
     }
-    if (const Error error = endpoint_->misdirection(connection); error != Error::none) {
+    if (const Error error = endpoint_->wrong_node_error(connection); error != Error::none) {
         client.result.line =
             error == Error::not_coordinator ? "NOT_COORDINATOR" : "NOT_LEADER_OR_FOLLOWER";
         return endpoint_->refuse(connection, error);
@@ -235,7 +236,7 @@ std::optional<Response> KafkaProtocol::reply(ConnectionId connection) {
 }
 
 bool KafkaProtocol::has_use_for(std::string_view fault) const {
-    return !memberships_.assigns_by_hand() ||
+    return !memberships_.uses_manual_assignment() ||
            (fault != faults::expelled.name && fault != faults::joined.name &&
             fault != faults::slow.name);
 }

@@ -79,7 +79,7 @@ void KafkaProtocol::describe_fetch(const Value& body, Client& client) {
         body["IsolationLevel"].is_true() ? Isolation::read_committed : Isolation::read_uncommitted;
     bool has_news = false;
     if (!client.described_for) memberships_.count_fetch();
-    step.joins_group = memberships_.assigns_by_hand();
+    step.joins_group = memberships_.uses_manual_assignment();
     for (const Value& topic : body["Topics"].items())
         for (const Value& wanted : topic["Partitions"].items()) {
             const std::string name = fetched_topic_name(node(), topic);

@@ -89,8 +89,8 @@ std::vector<Item*> TrialRecords::between(Node& node, TopicPartition which, Offse
     return items;
 }
 
-void TrialRecords::note_position(TopicPartition partition, Offset offset, bool is_only_trace) {
-    if (resets_.erase(partition) > 0 || is_only_trace) passed_[partition] = offset;
+void TrialRecords::note_position(TopicPartition partition, Offset offset, bool commits_no_offsets) {
+    if (resets_.erase(partition) > 0 || commits_no_offsets) passed_[partition] = offset;
 }
 
 void TrialRecords::note_delivery(const std::string& id, const std::string& consumer) {

@@ -27,9 +27,9 @@ public:
     /// The next owner of the partition starts where `auto.offset.reset` says.
     void expect_reset(TopicPartition partition) { resets_.insert(partition); }
     /// Notes that the partition's owner fetches from `offset`. The records before it count as
-    /// committed in two cases: after `expect_reset`, and if `is_only_trace`, which means that the
-    /// consumer commits no offsets and only its fetches show its progress.
-    void note_position(TopicPartition partition, Offset offset, bool is_only_trace);
+    /// committed in two cases: after `expect_reset`, and if `commits_no_offsets`, which means that
+    /// the consumer commits no offsets and only its fetches show its progress.
+    void note_position(TopicPartition partition, Offset offset, bool commits_no_offsets);
     void note_delivery(const std::string& id, const std::string& consumer);
     /// One Place for each topic that has records of this trial. Records of open or aborted
     /// transactions are left out.

@@ -157,7 +157,7 @@ private:
         const Unacknowledged* oldest() const;
     };
 
-    std::size_t room_of(ConsumerId id) const;
+    std::size_t prefetch_credit(ConsumerId id) const;
     bool is_outranked(ConsumerId id) const;
     Delivery hand_out(Queue& queue, ChannelId channel, ConsumerId consumer, bool is_auto_ack);
     void free_room(Channel& channel, Unacknowledged& delivery);

@@ -60,7 +60,7 @@ void Node::set_paused(ConsumerId consumer, bool is_paused) {
         found->second.is_paused = is_paused;
 }
 
-std::size_t Node::room_of(ConsumerId id) const {
+std::size_t Node::prefetch_credit(ConsumerId id) const {
     const auto found = consumers_.find(id);
     if (found == consumers_.end() || found->second.is_paused) return 0;
     const Consumer& consumer = found->second;
@@ -79,7 +79,7 @@ std::size_t Node::room_of(ConsumerId id) const {
 bool Node::is_outranked(ConsumerId id) const {
     const Consumer& consumer = consumers_.at(id);
     return std::ranges::any_of(queues_.at(consumer.queue).consumers, [&](ConsumerId other) {
-        return consumers_.at(other).priority > consumer.priority && room_of(other) > 0;
+        return consumers_.at(other).priority > consumer.priority && prefetch_credit(other) > 0;
     });
 }
 
@@ -87,13 +87,13 @@ std::optional<ConsumerId> Node::next_consumer(const std::string& queue) const {
     const auto found = queues_.find(queue);
     if (found == queues_.end() || found->second.messages.ready().empty()) return {};
     for (const ConsumerId id : found->second.consumers)
-        if (room_of(id) > 0 && !is_outranked(id)) return id;
+        if (prefetch_credit(id) > 0 && !is_outranked(id)) return id;
     return {};
 }
 
 std::vector<MessageId> Node::deliverable(ConsumerId consumer, std::size_t most) const {
     std::vector<MessageId> ids;
-    const std::size_t room = std::min(most, room_of(consumer));
+    const std::size_t room = std::min(most, prefetch_credit(consumer));
     if (room == 0 || is_outranked(consumer)) return ids;
     for (const Queue::Entry* const entry : queues_.at(consumers_.at(consumer).queue).head(room))
         if (!entry->payload.expires || *entry->payload.expires > now_)

@@ -349,7 +349,7 @@ std::vector<std::uint16_t> Server::pass_client_time(sim::Duration time) {
     return has_client_time() ? exchange_heartbeats() : std::vector<std::uint16_t>();
 }
 
-void Server::forget_silence() {
+void Server::reset_heartbeat_timeouts() {
     for (auto& [id, connection] : connections_) connection.last_input = heartbeat_time();
 }
 

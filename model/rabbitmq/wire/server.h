@@ -105,7 +105,7 @@ public:
     std::vector<std::uint16_t> pass_client_time(sim::Duration time);
     /// Restarts all heartbeat timeouts, so that time skipped in one trial cannot disconnect a
     /// client in the next.
-    void forget_silence();
+    void reset_heartbeat_timeouts();
 
     // The next five functions are used to inject faults.
     void time_out(ChannelId channel, sim::Duration timeout);

@@ -31,7 +31,7 @@ std::variant<std::int64_t, Refused> counted(const std::string* before, std::int6
 }
 
 template <typename Held>
-void remove_hollow(Call& call, const std::string& key, const Held& held) {
+void delete_if_empty(Call& call, const std::string& key, const Held& held) {
     if (held.empty()) remove_key(call, key, KeyRemoved::Cause::deleted);
 }
 
@@ -118,7 +118,7 @@ Reply execute(Call& call, const Hdel& command) {
     if (!hash) return removed;
     for (const std::string& field : command.fields) removed += hash->erase(field);
     if (removed == 0) return removed;
-    remove_hollow(call, command.key, *hash);
+    delete_if_empty(call, command.key, *hash);
     note_change(call, command.key, command);
     return removed;
 }
@@ -161,7 +161,7 @@ Reply execute(Call& call, const Srem& command) {
     for (const std::string& member : command.members)
         removed += static_cast<std::int64_t>(set->erase(member));
     if (removed == 0) return removed;
-    remove_hollow(call, command.key, *set);
+    delete_if_empty(call, command.key, *set);
     note_change(call, command.key, command);
     return removed;
 }
@@ -195,7 +195,7 @@ Reply execute(Call& call, const Pop& command) {
             list->pop_back();
     }
     if (popped.children.empty()) return popped;
-    remove_hollow(call, command.key, *list);
+    delete_if_empty(call, command.key, *list);
     note_change(call, command.key, command);
     return command.count ? Reply(popped) : Reply(Text{popped.children.front().text});
 }

@@ -27,7 +27,7 @@
 #include <utility>
 #include <variant>
 
-#include <redeliver/scenarios/own/backstage.h>
+#include <redeliver/scenarios/own/system_context.h>
 #include <redeliver/scenarios/own/waiting_line.h>
 
 namespace boost::fibers {
@@ -81,7 +81,7 @@ public:
         // Shared, since what is called may only be moved.
         auto call = std::make_shared<std::tuple<std::decay_t<Function>, std::decay_t<Arguments>...>>(
             std::forward<Function>(function), std::forward<Arguments>(arguments)...);
-        redeliver::own::Backstage::spawn([call, state = state_] {
+        redeliver::own::SystemContext::spawn([call, state = state_] {
             const struct Ending {
                 State& state;
                 ~Ending() {

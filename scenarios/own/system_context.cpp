@@ -1,4 +1,4 @@
-#include "scenarios/own/backstage.h"
+#include "scenarios/own/system_context.h"
 
 #include <fmt/format.h>
 
@@ -18,8 +18,8 @@ namespace redeliver::own {
 
 namespace {
 
-thread_local Backstage* being_made = nullptr;
-thread_local std::vector<Backstage*> on_stage;  // The live trials of this thread.
+thread_local SystemContext* being_made = nullptr;
+thread_local std::vector<SystemContext*> on_stage;  // The live trials of this thread.
 
 /// The event name under which an uncaught exception is recorded.
 constexpr std::string_view thrown = "throws";
@@ -41,9 +41,10 @@ sim::World::Configuration world_of(const scenarios::Scenario& scenario, std::uin
 
 }  // namespace
 
-Backstage::Backstage(const Make& make, const scenarios::Scenario& scenario,
-                     const scenarios::Plan& plan, std::uint64_t seed, sim::StackPool& stacks,
-                     sim::World::Budget budget, const Declared* known)
+SystemContext::SystemContext(const Make& make, const scenarios::Scenario& scenario,
+                             const scenarios::Plan& plan, std::uint64_t seed,
+                             sim::StackPool& stacks, sim::World::Budget budget,
+                             const Declared* known)
     : scenario_(scenario),
       plan_(plan),
       world_(world_of(scenario, seed, budget), stacks),
@@ -51,14 +52,14 @@ Backstage::Backstage(const Make& make, const scenarios::Scenario& scenario,
     for (const scenarios::Message& message : plan.messages)
         longest_own_work_ = std::max(longest_own_work_, message.work_time.value_or(Duration{}));
     struct Making {
-        explicit Making(Backstage& backstage) { being_made = &backstage; }
+        explicit Making(SystemContext& system_context) { being_made = &system_context; }
         ~Making() { being_made = nullptr; }
     };
     {
         const Making making(*this);
         system_ = make();
     }
-    look_at_keys();
+    check_message_ids();
     if (is_declaring()) {
         declared_.operations = world_.operations();
         declared_.promises = promises_.infos();
@@ -76,19 +77,20 @@ Backstage::Backstage(const Make& make, const scenarios::Scenario& scenario,
     on_stage.push_back(this);
 }
 
-Backstage::~Backstage() {
+SystemContext::~SystemContext() {
     world_.stop();
     std::erase(on_stage, this);
 }
 
-Backstage& Backstage::current() {
+SystemContext& SystemContext::current() {
     if (being_made == nullptr)
         throw std::logic_error(
             "a redeliver::System is made by redeliver::check or redeliver::main");
     return *being_made;
 }
 
-sim::NodeId Backstage::add_node(sim::NodeSpec spec, scenarios::Role role, const model::Part* part) {
+sim::NodeId SystemContext::add_node(sim::NodeSpec spec, scenarios::Role role,
+                                    const model::Part* part) {
     if (world_.find_node(spec.name))
         throw std::logic_error(fmt::format("two nodes are called {}", spec.name));
     const model::PartInfo* const info = part == nullptr ? nullptr : &part->info();
@@ -103,7 +105,7 @@ sim::NodeId Backstage::add_node(sim::NodeSpec spec, scenarios::Role role, const 
     return world_.add_node(std::move(spec));
 }
 
-Duration Backstage::longest_lag(std::string_view server) const {
+Duration SystemContext::longest_lag(std::string_view server) const {
     return scenarios::longest_lag(plan_, server);
 }
 
@@ -129,7 +131,7 @@ namespace {
 
 }  // namespace
 
-void Backstage::run(sim::Process& self, const std::function<void()>& body) {
+void SystemContext::run(sim::Process& self, const std::function<void()>& body) {
     const std::optional<std::string> what = exception_of(body);
     if (!what) return;
     const Moment moment = note(thrown, {}, *what);
@@ -138,55 +140,55 @@ void Backstage::run(sim::Process& self, const std::function<void()>& body) {
     self.die({});
 }
 
-Backstage& Backstage::of(const sim::Process& process) {
+SystemContext& SystemContext::of(const sim::Process& process) {
     const auto found = std::ranges::find(on_stage, &process.world(),
-                                         [](const Backstage* each) { return &each->world_; });
+                                         [](const SystemContext* each) { return &each->world_; });
     sim::ensure(found != on_stage.end(), "a trial runs on the thread that made it");
     return **found;
 }
 
-void Backstage::spawn(std::function<void()> body) {
+void SystemContext::spawn(std::function<void()> body) {
     sim::Process& parent = *sim::Process::current();
-    parent.spawn([backstage = &of(parent), body = std::move(body)](sim::Process& self) {
-        backstage->run(self, body);
+    parent.spawn([system_context = &of(parent), body = std::move(body)](sim::Process& self) {
+        system_context->run(self, body);
     });
 }
 
-const Distribution& Backstage::distribution_of(std::string_view setting) const {
+const Distribution& SystemContext::distribution_of(std::string_view setting) const {
     return declared().settings[setting_named(setting, "setting")].distribution;
 }
 
-const std::string* Backstage::value_of(std::string_view setting) const {
+const std::string* SystemContext::value_of(std::string_view setting) const {
     for (const auto& [name, value] : scenario_.settings)
         if (name == setting) return &value;
     return nullptr;
 }
 
-std::size_t Backstage::setting_named(std::string_view name, std::string_view call) const {
+std::size_t SystemContext::setting_named(std::string_view name, std::string_view call) const {
     const std::vector<DeclaredSetting>& all = declared().settings;
     for (std::size_t index = 0; index < all.size(); ++index)
         if (all[index].setting.path == name) return index;
     throw std::logic_error(fmt::format("{}(\"{}\") names no setting", call, name));
 }
 
-Refusal Backstage::refusal(std::string_view setting, std::string_view why) const {
+Refusal SystemContext::refusal(std::string_view setting, std::string_view why) const {
     const DeclaredSetting& refused = declared().settings[setting_named(setting, "refuse")];
     return {setting, refused.value_in(scenario_.settings), why};
 }
 
-void Backstage::delays_work_by(Duration time) {
+void SystemContext::delays_work_by(Duration time) {
     if (being_made != this)
         throw std::logic_error("call delays_work_by() in the system's constructor");
     declared_.work_delay = time;
 }
 
-void Backstage::wait_for(Duration time) {
+void SystemContext::wait_for(Duration time) {
     if (being_made != this) throw std::logic_error("call wait_for() in the system's constructor");
     declared_.longest_wait = std::max(declared_.longest_wait, time);
 }
 
-void Backstage::add_message(const std::string& about, std::function<void()> send,
-                            std::string says) {
+void SystemContext::add_message(const std::string& about, std::function<void()> send,
+                                std::string says) {
     if (has_workload()) throw std::logic_error(one_source);
     if (!says.empty()) contents_.insert(std::move(says));
     messages_.push_back({world_.subject(about), std::move(send)});
@@ -194,7 +196,8 @@ void Backstage::add_message(const std::string& about, std::function<void()> send
     declared_.messages.push_back(world_.text(messages_.back().subject));
 }
 
-void Backstage::add_workload(std::string prefix, std::string sender, std::function<void()> body) {
+void SystemContext::add_workload(std::string prefix, std::string sender,
+                                 std::function<void()> body) {
     if (has_workload() || !messages_.empty()) throw std::logic_error(one_source);
     declared_.workload = prefix;
     series_ = world_.add_series(std::move(prefix));
@@ -202,9 +205,11 @@ void Backstage::add_workload(std::string prefix, std::string sender, std::functi
     send_workload_ = std::move(body);
 }
 
-std::optional<Arrival> Backstage::next_arrival(sim::Process& self) { return arrivals_.next(self); }
+std::optional<Arrival> SystemContext::next_arrival(sim::Process& self) {
+    return arrivals_.next(self);
+}
 
-void Backstage::add_sender() {
+void SystemContext::add_sender() {
     const auto boot = [this](sim::World& world, sim::NodeId node) {
         arrivals_.restart(node);
         world.spawn(node, [this](sim::Process& self) {
@@ -216,7 +221,7 @@ void Backstage::add_sender() {
              sender_ == outside ? scenarios::Role::user : scenarios::Role::actor);
 }
 
-void Backstage::plan_messages() {
+void SystemContext::plan_messages() {
     if (has_workload()) return arrivals_.plan(plan_.messages, series_, inputs_);
     for (const scenarios::Message& each : plan_.messages)
         if (each.number >= 1 && each.number <= messages_.size())
@@ -227,14 +232,14 @@ void Backstage::plan_messages() {
     }
 }
 
-std::uint64_t& Backstage::add_total(std::string name) {
+std::uint64_t& SystemContext::add_total(std::string name) {
     if (std::ranges::count(declared_.totals, name) > 0)
         throw std::logic_error(fmt::format("two totals are called {}", name));
     declared_.totals.push_back(forever(std::move(name)));
     return totals_.emplace_back();
 }
 
-std::uint64_t& Backstage::add_rare_path(std::string name, std::string meaning) {
+std::uint64_t& SystemContext::add_rare_path(std::string name, std::string meaning) {
     if (std::ranges::count(declared_.paths, name, &properties::RarePathInfo::name) > 0)
         throw std::logic_error(fmt::format("two rare paths are called {}", name));
     declared_.paths.push_back({forever(std::move(name)), forever(std::move(meaning))});
@@ -243,7 +248,7 @@ std::uint64_t& Backstage::add_rare_path(std::string name, std::string meaning) {
 
 /// Throws if three or more different messages all have the same name and there is no other name. A
 /// repeated message is fine, but this pattern means that the first field is not an id.
-void Backstage::look_at_keys() const {
+void SystemContext::check_message_ids() const {
     if (by_key_.size() != 1 || contents_.size() < 3) return;
     throw std::logic_error(
         fmt::format("all {} messages are called '{}', by their first field, though they differ: "
@@ -251,7 +256,7 @@ void Backstage::look_at_keys() const {
                     messages_.size(), by_key_.begin()->first));
 }
 
-Backstage::KnownEvent& Backstage::meet(const EventKind& kind) {
+SystemContext::KnownEvent& SystemContext::meet(const EventKind& kind) {
     if (kind.index >= events_.size()) events_.resize(kind.index + 1);
     KnownEvent& event = events_[kind.index];
     if (event.is_met) return event;
@@ -263,39 +268,39 @@ Backstage::KnownEvent& Backstage::meet(const EventKind& kind) {
     return event = {.is_met = true, .channel = promises_.channel(kind.name)};
 }
 
-void Backstage::add_table(const std::string& name) {
+void SystemContext::add_table(const std::string& name) {
     tables_.push_back({name, promises_.channel("row in " + name)});
 }
 
-Backstage::Table& Backstage::table_named(std::string_view name, std::string_view use) {
+SystemContext::Table& SystemContext::table_named(std::string_view name, std::string_view use) {
     const auto found = std::ranges::find(tables_, name, &Table::name);
     if (found == tables_.end())
         throw std::logic_error(fmt::format("{} the table '{}', which no database has", use, name));
     return *found;
 }
 
-void Backstage::count_rows(std::string_view table, const EventKind& kind, const void* value) {
+void SystemContext::count_rows(std::string_view table, const EventKind& kind, const void* value) {
     std::vector<RowEvent>& events = table_named(table, "counts_as() names").counts_as;
     const PromiseBook::Channel channel = meet(kind).channel;
     if (std::ranges::count(events, channel, &RowEvent::channel) == 0)
         events.push_back({channel, value, kind.name});
 }
 
-void Backstage::accept_rows(std::string_view table) {
+void SystemContext::accept_rows(std::string_view table) {
     table_named(table, "counts_as_accepted() names").accepts = true;
 }
 
-std::string_view Backstage::event_of_rows(std::size_t table) const {
+std::string_view SystemContext::event_of_rows(std::size_t table) const {
     const std::vector<RowEvent>& events = tables_[table].counts_as;
     return events.empty() ? std::string_view() : events.front().name;
 }
 
-void Backstage::add_promise(const PromiseTerms& terms) {
+void SystemContext::add_promise(const PromiseTerms& terms) {
     if (!terms.table.empty()) table_named(terms.table, "a promise is about");
     promises_.add(terms);
 }
 
-sim::Process* Backstage::recorder_of(std::string_view event) {
+sim::Process* SystemContext::recorder_of(std::string_view event) {
     sim::Process* const self = sim::Process::current();
     if (self == nullptr)
         throw std::logic_error(
@@ -303,8 +308,8 @@ sim::Process* Backstage::recorder_of(std::string_view event) {
     return self->is_dying() ? nullptr : self;
 }
 
-Moment Backstage::note(std::string_view event, const std::optional<std::string>& about,
-                       const std::string& says) {
+Moment SystemContext::note(std::string_view event, const std::optional<std::string>& about,
+                           const std::string& says) {
     sim::Process* const self = recorder_of(event);
     if (self == nullptr) return {};
     ++noted_;
@@ -314,8 +319,8 @@ Moment Backstage::note(std::string_view event, const std::optional<std::string>&
     return {step, world_.now(), whom};
 }
 
-void Backstage::store(const EventKind& kind, MessageId about, model::Stored stored,
-                      const void* value) {
+void SystemContext::store(const EventKind& kind, MessageId about, model::Stored stored,
+                          const void* value) {
     KnownEvent& event = meet(kind);
     sim::Process* const self = recorder_of(kind.name);
     if (self == nullptr) return;
@@ -326,7 +331,7 @@ void Backstage::store(const EventKind& kind, MessageId about, model::Stored stor
         promises_.on_event(event.channel, {step, world_.now(), about}, 1, value);
 }
 
-void Backstage::note_decision(std::string_view setting, MessageId about) {
+void SystemContext::note_decision(std::string_view setting, MessageId about) {
     const std::size_t index = setting_named(setting, "decided");
     sim::Process* const self = recorder_of("a decision");
     if (self == nullptr) return;
@@ -339,7 +344,7 @@ void Backstage::note_decision(std::string_view setting, MessageId about) {
     self->record(about, decision);
 }
 
-std::optional<sim::Subject> Backstage::message(std::string_view about) const {
+std::optional<sim::Subject> SystemContext::message(std::string_view about) const {
     if (has_workload()) {
         const std::uint32_t number =
             number_in(world_.series()[series_ - sim::first_free_series], about);
@@ -350,7 +355,7 @@ std::optional<sim::Subject> Backstage::message(std::string_view about) const {
     return found->second;
 }
 
-void Backstage::note_row(std::size_t table, RowChange change, const Moment& moment) {
+void SystemContext::note_row(std::size_t table, RowChange change, const Moment& moment) {
     using enum RowChange;
     ++noted_;
     if (change == updated || change == reverted) return;
@@ -365,7 +370,7 @@ void Backstage::note_row(std::size_t table, RowChange change, const Moment& mome
         promises_.on_event(event.channel, moment, more, event.value);
 }
 
-void Backstage::observe_work(const sim::Step& step) {
+void SystemContext::observe_work(const sim::Step& step) {
     Work& work = work_[step.subject];
     if (work == Work::repeated) return;
     if (const auto* const finished = step.as<model::WorkFinished>()) {
@@ -376,7 +381,7 @@ void Backstage::observe_work(const sim::Step& step) {
     work = work == Work::started ? Work::repeated : Work::started;
 }
 
-void Backstage::observe(const sim::Step& step) {
+void SystemContext::observe(const sim::Step& step) {
     if (!model::is_run(step.subject)) return;
     const model::Meaning meaning = kinds_.meaning(step.kind);
     if (retry_loops_.is_progress(step, meaning)) last_progress_ = step.at;
@@ -390,7 +395,7 @@ void Backstage::observe(const sim::Step& step) {
 }
 
 // After a crash, the sender starts again with the message that it was sending, as a producer would.
-void Backstage::send_named_messages(sim::Process& self) {
+void SystemContext::send_named_messages(sim::Process& self) {
     for (; next_message_ < messages_.size(); ++next_message_) {
         const NamedMessage& message = messages_[next_message_];
         self.sleep_for(between_messages);
@@ -403,7 +408,7 @@ void Backstage::send_named_messages(sim::Process& self) {
     }
 }
 
-scenarios::Judged Backstage::judge(sim::Ending ending) {
+scenarios::Judged SystemContext::judge(sim::Ending ending) {
     const bool was_cut_off =
         ending == sim::Ending::out_of_steps || ending == sim::Ending::out_of_time;
     scenarios::Judged judged;

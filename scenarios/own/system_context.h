@@ -53,7 +53,7 @@ enum class RowChange : std::uint8_t {
 
 /// The context of one trial of a redeliver::System. It owns the simulated world, the user's System
 /// object, the messages and the promises. Most methods of System forward to this class.
-class Backstage final : public scenarios::Deployment, private sim::StepSink {
+class SystemContext final : public scenarios::Deployment, private sim::StepSink {
 public:
     using Make = std::function<std::unique_ptr<System>()>;
 
@@ -68,15 +68,16 @@ public:
     /// `known` is what the system declares under the scenario's settings. Pass null to construct
     /// the system only to collect those declarations. The scenario, the plan and `known` must
     /// outlive this object.
-    Backstage(const Make& make, const scenarios::Scenario& scenario, const scenarios::Plan& plan,
-              std::uint64_t seed, sim::StackPool& stacks, sim::World::Budget budget,
-              const Declared* known);
-    ~Backstage() override;
+    SystemContext(const Make& make, const scenarios::Scenario& scenario,
+                  const scenarios::Plan& plan, std::uint64_t seed, sim::StackPool& stacks,
+                  sim::World::Budget budget, const Declared* known);
+    ~SystemContext() override;
 
-    /// The Backstage whose System is being constructed. Throws std::logic_error at any other time.
-    static Backstage& current();
-    /// The Backstage of the trial in which this process runs.
-    static Backstage& of(const sim::Process& process);
+    /// The SystemContext whose System is being constructed. Throws std::logic_error at any other
+    /// time.
+    static SystemContext& current();
+    /// The SystemContext of the trial in which this process runs.
+    static SystemContext& of(const sim::Process& process);
 
     sim::World& world() override { return world_; }
     std::span<const model::Part* const> parts() const override { return parts_; }
@@ -207,7 +208,7 @@ private:
         bool accepts = false;
     };
 
-    void look_at_keys() const;
+    void check_message_ids() const;
     void add_sender();
     /// Throws if there is no such table. `use` starts the error message, and says what needs the
     /// table.
