@@ -106,8 +106,8 @@ bool move_one_partition(const SubscriptionIndex& index, Assignment& assignment) 
 
     for (const std::size_t donor : donors) {
         std::vector<TopicPartition>& partitions = assignment[donor];
-        // Search from the end. The donor does not own its last partitions yet, so moving one of
-        // them revokes nothing.
+        // Search from the end. Any partitions that the donor does not own yet come last, and moving
+        // one of those revokes nothing.
         for (auto next = partitions.end(); next != partitions.begin();) {
             --next;
             auto& taker = assignment[least_loaded_subscriber(index, assignment, next->topic)];

@@ -25,8 +25,8 @@ using Assignment = std::vector<std::vector<TopicPartition>>;
 Assignment assign_range(const std::vector<Subscription>& subscriptions,
                         const std::vector<std::int32_t>& partitions_by_topic);
 
-/// Balances the partitions, and moves as few as it can. A partition that must move is left out
-/// while another member still owns it, so it takes a second rebalance to arrive.
+/// Balances the partitions, and prefers to leave each with its owner. A partition that must move is
+/// left out while another member still owns it, so it takes a second rebalance to arrive.
 Assignment assign_cooperative_sticky(const std::vector<Subscription>& subscriptions,
                                      const std::vector<std::int32_t>& partitions_by_topic);
 

@@ -48,10 +48,11 @@ public:
     void join(RequestId request, const JoinGroup& join, std::uint64_t& member_ids, Context context);
     void sync(RequestId request, const SyncGroup& sync, Context context);
     Error heartbeat(const GroupMember& sender, Instant now);
-    /// A static member can be named by its instance id alone.
+    /// Handles LeaveGroup. A static member can be named by its instance id alone.
     Error leave(const GroupMember& sender, Context context);
 
-    /// A commit that is accepted counts as a heartbeat.
+    /// Checks whether the sender may commit offsets. A member's accepted commit also renews its
+    /// session, as a heartbeat does.
     Error accept_commit(const GroupMember& sender, Instant now);
     Error validate_transactional_commit(const GroupMember& sender);
     /// The time from which an offset's retention period runs, or nullopt if the offset must be
@@ -98,7 +99,8 @@ private:
         Instant empty_since{};
     };
 
-    /// The first rebalance of an empty group waits for more members, as long as more arrive.
+    /// The first rebalance of an empty group waits for more members. The wait is extended while
+    /// members keep arriving, up to the rebalance timeout.
     struct InitialDelay {
         Duration current{};
         Duration remaining{};

@@ -31,7 +31,7 @@ public:
     ConsumerHeartbeatAnswer heartbeat(const ConsumerHeartbeat& request, Context context);
     /// The error for a classic Heartbeat or SyncGroup, which this kind of group never accepts.
     Error refuse_classic_request(const GroupMember& sender);
-    /// LeaveGroup, by which an administrator removes a member.
+    /// Handles LeaveGroup, by which an administrator removes a member.
     Error leave(const GroupMember& sender, Context context);
     /// Makes the next heartbeat check whether a subscribed topic was created or has more
     /// partitions.

@@ -69,7 +69,8 @@ void ConsumerGroup::compute_target(Context context) {
     std::vector<Subscription> subscriptions;
     subscriptions.reserve(members_.size());
     for (auto& [id, member] : members_) {
-        // Static members come first, by instance id, so that a restart does not move their ranges.
+        // For `range`, static members come first, ordered by instance id, so that a restart does
+        // not move their ranges.
         std::string rank = by_range && member.instance_id ? '0' + *member.instance_id : '1' + id;
         subscriptions.push_back({std::move(rank), member.topics, std::move(member.target)});
     }

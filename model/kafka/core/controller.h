@@ -17,7 +17,7 @@ public:
 
     const Metadata& metadata() const { return metadata_; }
 
-    /// Each element of `replicas` is a partition, with its preferred leader first.
+    /// Creates a topic. `replicas` lists the brokers of each partition, preferred leader first.
     TopicId create_topic(std::string name, const TopicConfig& config,
                          const std::vector<std::vector<BrokerId>>& replicas);
     void add_partitions(TopicId topic, const std::vector<std::vector<BrokerId>>& replicas);

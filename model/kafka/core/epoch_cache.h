@@ -24,7 +24,8 @@ public:
     const std::vector<Entry>& entries() const { return entries_; }
     Epoch latest() const { return entries_.empty() ? no_epoch : entries_.back().epoch; }
     /// The largest known epoch that is at most `epoch`, and its end offset. Both are unset if
-    /// `epoch` is later than the latest known epoch.
+    /// `epoch` is later than the latest known epoch. If `epoch` is earlier than all known epochs,
+    /// returns `epoch` itself and the start offset of the first known one.
     EpochEnd end_of(Epoch epoch, Offset log_end_offset) const;
 
     void assign(Epoch epoch, Offset start_offset);

@@ -42,10 +42,11 @@ public:
 
     // Offsets.
 
-    /// A commit without a member id and a generation is accepted only while the group is empty.
+    /// Handles OffsetCommit. A commit with neither a member id nor a generation is accepted only
+    /// while the group is empty.
     Error commit(const GroupMember& member, const std::vector<PartitionOffset>& offsets,
                  Instant now);
-    /// TxnOffsetCommit. The offsets count once `complete_transaction` commits them.
+    /// Handles TxnOffsetCommit. The offsets take effect once `complete_transaction` commits them.
     Error commit(const GroupMember& member, const std::vector<PartitionOffset>& offsets,
                  ProducerEpoch producer, Instant now);
     void complete_transaction(ProducerId producer, TransactionResult result);

@@ -29,8 +29,8 @@ struct JoinGroup {
     Duration rebalance_timeout{};
     std::string protocol_type = "consumer";
     std::vector<Protocol> protocols = {};
-    /// Set from JoinGroup version 4. The first join of a member without an instance id then only
-    /// returns a member id, and the member must join again with that id.
+    /// True for JoinGroup version 4 and later. The first join of a member without an instance id
+    /// then only returns a member id, and the member must join again with that id.
     bool can_join_again = false;
 };
 

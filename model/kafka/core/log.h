@@ -42,7 +42,7 @@ public:
     const EpochCache& epochs() const { return epochs_; }
     const ProducerState& producers() const { return producers_; }
 
-    /// The batch must start at the end of the log.
+    /// Appends a batch, whose base offset must be `end_offset()`.
     void append(RecordBatch batch);
     void begin_epoch(Epoch epoch) { epochs_.assign(epoch, end_offset_); }
     /// Clamps the offset to the start and end of the log. The high watermark may move backwards.

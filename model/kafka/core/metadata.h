@@ -29,7 +29,7 @@ struct ClusterConfig {
 struct TopicConfig {
     std::int32_t min_insync_replicas = 1;
     bool allows_unclean_election = false;
-    /// `flush.messages`: a replica flushes once it has so many unflushed records. 0 means never.
+    /// `flush.messages`: a replica flushes once it has this many unflushed records. 0 means never.
     std::int64_t flush_messages = 0;
     Duration retention = std::chrono::hours{7 * 24};
 };

@@ -33,7 +33,8 @@ public:
     Error validate(const RecordBatch& batch) const;
     /// Whether the log has seen a later epoch of this producer.
     bool is_fenced(ProducerEpoch producer) const;
-    /// A leader verifies a transactional write with the coordinator unless this is true.
+    /// Whether this log has an open transaction of this producer id and epoch. If not, the leader
+    /// verifies a transactional write with the transaction coordinator.
     bool has_open_transaction(ProducerEpoch producer) const;
 
     /// The start of the first transaction that is open, or whose marker is not yet replicated.

@@ -84,7 +84,7 @@ public:
     /// The ISR change that waits for the controller's answer, or null. The caller must resend it
     /// until an answer arrives.
     const IsrChange* pending_isr_change() const;
-    /// An answer to a change that is no longer pending is ignored.
+    /// Applies the controller's answer to an ISR change, unless the change is no longer pending.
     void isr_change_answered(const IsrChange& change, const IsrAnswer& answer, Instant now);
 
     // Methods for a follower.
@@ -101,11 +101,13 @@ public:
     void checkpoint() { checkpointed_high_watermark_ = log_.high_watermark(); }
     /// Deletes the batches below the high watermark that are older than the topic's retention.
     void apply_retention(Instant now);
-    /// DeleteRecords. The offset must not pass the high watermark.
+    /// Deletes the records before this offset, as DeleteRecords does. The offset must not pass the
+    /// high watermark.
     void delete_before(Offset offset) { log_.delete_before(offset); }
-    /// The process has died. The operating system still has what was not flushed.
+    /// Simulates a crash of the broker process. The operating system still has what was not
+    /// flushed.
     void crash();
-    /// The machine has died, and what was not flushed is gone.
+    /// Simulates a power loss: a crash that also loses the records that were not flushed.
     void lose_power();
     /// The batches that were removed since the last call.
     std::vector<RemovedBatch> take_removed() { return log_.take_removed(); }

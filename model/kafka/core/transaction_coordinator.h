@@ -74,7 +74,7 @@ private:
         std::set<std::string> groups = {};
     };
 
-    /// Whether this producer may write to its transaction now.
+    /// Returns `Error::none` if this producer may use its transaction now, or else the reason.
     Error check(const std::string& transactional_id, ProducerEpoch producer) const;
     Error check_addition(const std::string& transactional_id, ProducerEpoch producer) const;
     Error raise_epoch(Transaction& transaction, ProducerEpoch current);

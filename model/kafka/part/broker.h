@@ -23,8 +23,9 @@ public:
     const Replica* replica(TopicPartition partition) const { return find(partition); }
     /// Answers the waiting requests that can be answered, and sets the timer for the others.
     void complete_waiting();
-    /// Call this when a waiting fetch has been marked as outdated (see `OutdatedFlag`). Wakes the
-    /// broker, so that it shortens the wait.
+    /// Call this when a consumer or follower wants to replace a fetch that still waits here for
+    /// records, for example to add a partition. The sender must first set the fetch's
+    /// `OutdatedFlag`. Wakes the broker, so that it answers that fetch sooner.
     void note_outdated_fetch();
 
     void on_request(sim::ExchangeId exchange) override;
@@ -37,8 +38,8 @@ public:
     void relent(std::string_view words) override;
 
 private:
-    /// A produce request that is not answered yet. A broker reads the next request of a connection
-    /// only after it has answered the previous one.
+    /// A produce request that is not answered yet. The broker handles the produce requests of one
+    /// connection in order, and one at a time.
     struct WaitingProduce {
         sim::ExchangeId exchange;
         sim::SessionNumber session = 0;
@@ -75,7 +76,7 @@ private:
     /// Queues one more flush on the disk, and returns the time at which it will finish.
     Instant flush_done();
     /// Call this after anything that may have changed the replica. Reports removed batches and the
-    /// high watermark to the tracker, and wakes the thread that sends ISR changes.
+    /// high watermark to the MessageTracker, and wakes the thread that sends ISR changes.
     void follow_up(TopicPartition partition, Replica& replica);
 
     // The broker's background threads.
@@ -98,7 +99,7 @@ private:
     sim::NodeId node_ = sim::NodeId::none;
     std::vector<std::vector<std::unique_ptr<Replica>>> replicas_;  // By topic and partition.
 
-    // The members below are lost in a crash.
+    // A crash resets the members below, except `isr_change_pending_` and `disk_busy_until_`.
     View view_;
     std::int64_t epoch_;
     std::vector<WaitingProduce> produces_;

@@ -81,7 +81,6 @@ std::string Cluster::name_of(TopicPartition partition) const {
 }
 
 std::string Cluster::names_of(const std::vector<TopicPartition>& partitions) const {
-    // A topic is named once: `orders-0,1 orders.retry-0,1`.
     std::string text;
     for (std::size_t i = 0; i < partitions.size(); ++i) {
         if (i > 0 && partitions[i].topic == partitions[i - 1].topic)

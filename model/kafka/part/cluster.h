@@ -52,7 +52,7 @@ public:
     TopicId topic_id(std::string_view name) const;
     /// The partition's name, such as `orders-0`.
     std::string name_of(TopicPartition partition) const;
-    /// The records of the topic that the group has not committed, as a monitor would see them.
+    /// The group's consumer lag: how many offsets it is behind, summed over the topic's partitions.
     std::uint64_t lag(const std::string& group, std::string_view topic) const;
     /// Grows a topic to `total` partitions, and blocks the calling actor until that is done. Kafka
     /// cannot remove partitions, so a smaller number gets INVALID_REQUEST.
@@ -75,16 +75,16 @@ public:
     /// Sends the reply, unless the client is gone.
     void reply(sim::ExchangeId exchange, Reply reply);
 
-    /// Replaces the random member id that a client of the consumer protocol generates.
+    /// A unique number for a member id in the consumer protocol. A real client picks a random id.
     std::uint32_t next_member_number() { return ++members_; }
-    /// Notes that a client may wait up to `longest` for an answer. A trial that has unfinished work
-    /// does not end before then.
+    /// Notes that a client may wait up to `longest` for an answer. While work is unfinished,
+    /// `backlog` asks the trial to wait at least that long.
     void note_wait(Duration longest) {
         waits_until_ = std::max(waits_until_, world().now() + longest);
     }
     void note_change() { ++changes_; }
     void note_use(TopicPartition partition) { last_used_ = partition; }
-    /// Lists partitions, and names each topic once: `orders-0,2 payments-1`.
+    /// Lists sorted partitions, and names each topic once: `orders-0,2 payments-1`.
     std::string names_of(const std::vector<TopicPartition>& partitions) const;
     /// Lists brokers, such as `kafka-1, kafka-3`. An empty list gives `none`.
     static std::string names_of(const std::vector<BrokerId>& brokers);

@@ -80,7 +80,8 @@ public:
 
     /// Subscribes to the topics. You may call this only once.
     void subscribe(const std::vector<std::string>& topics, RebalanceListener listener = {});
-    /// Takes part in rebalances, and returns records as soon as there are any.
+    /// Takes part in rebalances, and returns records as soon as there are any. Returns an empty
+    /// list if there are none by the timeout.
     std::vector<ConsumerRecord> poll(Duration timeout);
 
     /// Commits the positions that have moved. Blocks, and retries transient errors for a minute.
@@ -102,7 +103,7 @@ public:
     void seek_to_beginning(TopicPartition partition);
     void seek_to_committed(TopicPartition partition);
 
-    /// Commits if auto-commit is on, and leaves the group.
+    /// Leaves the group. With auto-commit, first commits the partitions that it still owns.
     void close();
 
 private:

@@ -214,7 +214,7 @@ Duration ConsumerThreads::send_consumer_heartbeat() {
     const Reply reply = ask_coordinator(beat, self().now() + config_.heartbeat_interval);
     if (membership_ == Membership::outside) return {};
     if (reply.error != Error::none) {
-        // The lost answer may have changed this member's epoch, so send a full heartbeat next.
+        // If the answer was lost, this member's epoch may have changed. Send a full heartbeat next.
         must_report_assignment_ = true;
         handle_group_error(reply.error);
         self().sleep_for(backoff(1));

@@ -36,7 +36,8 @@ private:
 
     void wake_threads() override;
 
-    // These methods run on the caller's thread.
+    // These methods run on the caller's thread. The background threads also call `move_to`,
+    // `assignment`, `uncommitted` and `commit`.
     bool has_rebalance_work() const;
     void take_part_in_rebalance();
     void apply_assignment(const std::vector<TopicPartition>& partitions);
@@ -54,7 +55,7 @@ private:
     void run_heartbeats(sim::Process& self);
     void join_classic_group();
     std::vector<SyncGroup::Assignment> assign(const JoinAnswer& joined);
-    /// Each sends one heartbeat, and returns the time until the next is due.
+    /// These two methods send one heartbeat, and return the time until the next is due.
     Duration send_classic_heartbeat();
     Duration send_consumer_heartbeat();
     void handle_group_error(Error error);
@@ -67,8 +68,8 @@ private:
     /// metadata.
     bool store(BrokerId broker, const ConsumerFetchRequest& request,
                std::vector<FetchResult>& results);
-    /// Call this when a partition becomes fetchable. Starts missing fetchers, and marks waiting
-    /// fetches as outdated.
+    /// Call this when a partition becomes fetchable. Starts missing fetchers, and asks the brokers
+    /// to answer the waiting fetches sooner, so that the next fetches can include the partition.
     void restart_fetches();
 
     ConsumerConfig config_;

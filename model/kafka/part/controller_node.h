@@ -26,7 +26,8 @@ public:
     void on_crash(sim::CrashOf /*of*/) override { heartbeats_.clear(); }
     void on_restart() override;
 
-    // Admin commands are meant for brokers, but a story may send one to any Kafka node.
+    // Admin commands are meant for brokers, but a story may send one to any Kafka node. The
+    // controller runs only those about groups.
     bool understands(std::string_view words) const override;
     bool obey(std::string_view words, Duration lasts) override;
 
@@ -38,7 +39,8 @@ private:
 
     std::vector<std::vector<BrokerId>> place_replicas(TopicId topic, std::int32_t first,
                                                       std::int32_t total) const;
-    /// Hands out a new view if the metadata has changed, and sets the timer.
+    /// Takes a new snapshot of the metadata if it has changed, answers the broker heartbeats that
+    /// are due or lack that snapshot, and sets the timer.
     void publish();
     void record_changes(const Metadata& before, const Metadata& after);
     void write_markers(sim::Process& self);

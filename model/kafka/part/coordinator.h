@@ -13,7 +13,8 @@
 namespace redeliver::model::kafka {
 
 /// The group and transaction coordinators, on whichever broker has that role. Kafka keeps their
-/// state in replicated topics. Here it simply moves to the next broker, and is never lost.
+/// state in replicated topics. Here the next coordinator simply takes over what those topics would
+/// hold.
 class Coordinator {
 public:
     explicit Coordinator(Cluster& cluster);
@@ -58,7 +59,8 @@ private:
     BrokerId host_;
     RequestId next_request_ = 1;
     std::map<RequestId, Parked> parked_;
-    // Offset commits of open transactions. The tracker gets them when the transaction commits.
+    // Offset commits of open transactions. They are reported to the MessageTracker when the
+    // transaction commits.
     std::vector<PendingCommit> pending_commits_;
 };
 

@@ -16,10 +16,10 @@ namespace orders {
 
 /// The broker stops fetching from its leaders for the command's duration, but stays registered.
 inline constexpr std::string_view stall_replication = "stall replication";
-/// The next Produce request gets NOT_ENOUGH_REPLICAS.
+/// The broker refuses its next Produce or WriteTxnMarkers request with NOT_ENOUGH_REPLICAS.
 inline constexpr std::string_view refuse_produce = "refuse next Produce";
-/// An extra consumer joins the group whose commits settle messages, for the command's duration. It
-/// reads nothing.
+/// An extra consumer joins the group that must process the messages (ClusterOptions::group), for
+/// the command's duration. The consumer reads nothing.
 inline constexpr std::string_view join_member = "join group";
 /// A prefix, followed by a node's name. The group members on that node lose their sessions.
 inline constexpr std::string_view expel = "expel ";

@@ -30,7 +30,7 @@ class MessageTracker {
 public:
     explicit MessageTracker(Cluster& cluster);
 
-    /// Records a step for one record.
+    /// Adds a trace step for one record, unless the record carries no simulated message.
     template <class Step>
     void record(sim::NodeId actor, TopicPartition partition, Offset offset, sim::Subject message,
                 sim::NodeId broker, Name detail = Name::none) {
@@ -43,7 +43,8 @@ public:
                                      .broker = static_cast<std::uint32_t>(broker),
                                      .detail = detail});
     }
-    /// Records a step for each record of a batch. All these steps have the same cause.
+    /// Adds a trace step for each record of a batch that carries a message. All these steps have
+    /// the same cause.
     template <class Step>
     void record(sim::NodeId actor, TopicPartition partition, const RecordBatch& batch,
                 sim::NodeId broker, Name detail = Name::none) {
@@ -56,7 +57,7 @@ public:
         }
     }
 
-    /// Call it whenever a leader's high watermark may have moved, and when it becomes the leader.
+    /// Call this when a replica becomes leader, and whenever its high watermark may have moved.
     void leader_advanced(sim::NodeId broker, TopicPartition partition, const Replica& replica);
     void removed(sim::NodeId broker, TopicPartition partition, const RemovedBatch& removed);
 
@@ -72,7 +73,7 @@ public:
     void subscribe(const std::string& group, const std::vector<TopicId>& topics,
                    GroupProtocol protocol);
     /// Notes that a consumer of the group has closed. If the group is empty, the trial stops
-    /// waiting for it, unless its commits settle messages.
+    /// waiting for it, unless it is a settling group (see `settles`).
     void unsubscribe(const std::string& group);
     /// Whether this group is the topic's settling group: the one whose deliveries and commits count
     /// when promises are checked.
@@ -92,18 +93,20 @@ public:
     /// Notes that `auto.offset.reset=latest` has moved a consumer to this position, which may skip
     /// messages.
     void position_reset(sim::NodeId client, const std::string& group, PartitionOffset position);
-    /// The last message below this offset. A commit request is labelled with that message, so that
-    /// a fault can target the commit.
+    /// The last readable message below this offset. A commit request is labelled with that message,
+    /// so that a fault can target the commit.
     sim::Subject message_before(PartitionOffset position);
 
-    /// Adjusts the count of records that producers have not finished sending. May be negative.
+    /// Adds to the count of records that producers have not finished sending. Pass a negative
+    /// number to subtract.
     void add_unsent(std::int64_t records) { unsent_ += records; }
     std::uint64_t lag(const std::string& group, TopicPartition partition) const;
     std::uint64_t lag(const std::string& group, TopicId topic) const;
-    /// Describes the first offset at which two replicas hold different records below their high
-    /// watermarks. Nothing if there is none.
+    /// Describes an offset below both high watermarks at which a follower and its leader hold
+    /// different records. Returns nullopt if there is none.
     std::optional<std::string> divergence() const;
-    /// Counts the records that are being sent or replicated, or that a group has not committed.
+    /// Counts the records that are being sent or replicated, or that a group has not committed. A
+    /// partition in use that has no leader adds one.
     std::uint64_t unfinished() const;
 
 private:
@@ -115,13 +118,14 @@ private:
         std::deque<RecordBatch> readable = {};
         Offset readable_end = 0;
         Offset committed = 0;  ///< The highest commit of the settling group.
-        Offset settled = 0;  ///< Every message below this offset is recorded as settled or dropped.
+        Offset settled = 0;    ///< Every message below this offset is recorded as done or dropped.
         std::map<std::string, Offset> reset_to = {};  ///< Each group's last offset reset.
     };
 
     Partition& at(TopicPartition partition);
     void drop_what_is_missing(sim::NodeId broker, TopicPartition partition, const Log& log);
-    /// Records the step for each readable message from `settled` up to `end`.
+    /// Adds a `Step` to the trace for each readable message from `Partition::settled` up to `end`,
+    /// and advances `settled`. Returns the number of records passed.
     template <class Step>
     std::uint64_t settle(sim::NodeId actor, sim::NodeId broker, TopicPartition partition,
                          Offset end);

@@ -60,7 +60,7 @@ void NetworkClient::shut_down() {
 }
 
 void NetworkClient::fetch_metadata(sim::Process& self) {
-    // Each client starts at a different broker, and asks the next one for each request.
+    // The client's node id selects the first broker. Each further request goes to the next broker.
     auto next = static_cast<std::size_t>(node_);
     std::uint32_t unchanged = 0;
     while (!is_closed_) {

@@ -27,7 +27,8 @@ public:
     void shut_down();
 
 protected:
-    /// `retry.backoff.ms`, which doubles up to `retry.backoff.max.ms`.
+    /// The wait before a retry: 50 ms, doubled for each failure, up to 1 s
+    /// (`retry.backoff.max.ms`).
     static Duration backoff(std::uint32_t failures);
     /// The calling process. Throws std::logic_error if it does not run on this client's node.
     sim::Process& self() const;

@@ -31,7 +31,8 @@ struct TopicOptions {
     std::int32_t replication_factor = 3;
     TopicConfig config = {.min_insync_replicas = 2};
     Holds holds = Holds::messages;
-    /// The group whose commits settle this topic's messages. Empty means ClusterOptions::group.
+    /// The group whose commits mark this topic's messages as done. Empty means
+    /// ClusterOptions::group.
     std::string group = {};
 };
 
@@ -51,7 +52,7 @@ struct ClusterOptions {
 
 /// Why Kafka would reject a configuration.
 struct Refusal {
-    std::string setting;  ///< Kafka's name for the invalid setting.
+    std::string setting;  ///< The invalid setting, by Kafka's name if it has one.
     std::string why;
 };
 std::optional<Refusal> refusal_of(const ClusterOptions& options);

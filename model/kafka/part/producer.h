@@ -46,7 +46,7 @@ std::optional<Refusal> refusal_of(const ProducerConfig& config);
 struct SendResult {
     Error error = Error::none;
     TopicPartition partition = {};
-    Offset offset = no_offset;  ///< Unknown with `acks=0`.
+    Offset offset = no_offset;  ///< `no_offset` with `acks=0`, and after an error.
 
     bool ok() const { return error == Error::none; }
 };
@@ -58,8 +58,8 @@ struct ProducerBatch;
 /// that actor may share it.
 class Producer {
 public:
-    /// Receives the outcome of a send. It runs on one of the producer's threads, and must not
-    /// block.
+    /// Receives the outcome of a send. It must not block. It runs on one of the producer's threads,
+    /// or inside `send` if the send fails there.
     using Callback = std::function<void(const SendResult&)>;
 
     class Future {
@@ -76,7 +76,7 @@ public:
 
     /// Throws std::logic_error if the configuration is invalid (see `refusal_of`).
     Producer(Cluster& cluster, const ProducerConfig& config);
-    /// Records that were not sent yet are lost. Call `flush` first.
+    /// Discards the records that were not sent yet. Call `flush` first to send them.
     ~Producer();
     Producer(const Producer&) = delete;
     Producer& operator=(const Producer&) = delete;

@@ -21,7 +21,7 @@ void ProducerThreads::wake_threads() {
 
 void ProducerThreads::run_sender(sim::Process& self) {
     while (!is_closed_) {
-        // Like a real client, ask for a producer id only once there is something to send.
+        // Ask for a producer id only once there is something to send.
         if (config_.is_idempotent() && !is_transactional() && producer_.id == no_producer &&
             unfinished_ > 0)
             init_producer_id({});
@@ -49,7 +49,8 @@ Instant ProducerThreads::send_ready(sim::Process& self) {
     const Instant now = self.now();
     Instant next = Instant::max();
     BrokerId ready = no_broker;
-    // Once one batch is due, the other batches for that broker are sent in the same request.
+    // Once one batch is due, the request also takes the next batch of each other partition on that
+    // broker, without waiting for `linger`.
     std::vector<std::pair<BrokerId, Batch>> sendable;
     for (auto& [partition, queue] : queues_) {
         for (const Batch& batch : queue.batches) {

@@ -68,7 +68,7 @@ private:
     template <class Step>
     void record(const ProducerBatch& batch, std::string_view detail);
 
-    // These methods run on the caller's thread.
+    // These methods run on the caller's thread. The sender thread also calls `init_producer_id`.
     TopicPartition partition_for(TopicId topic, const Record& record);
     Error add_to_transaction(TopicPartition partition, sim::Subject about);
     Error end_transaction(TransactionResult result);

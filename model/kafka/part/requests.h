@@ -124,8 +124,8 @@ struct BrokerRegistrationRequest {
     BrokerId broker = no_broker;
     std::uint64_t incarnation = 0;
 };
-/// A broker's heartbeat, which also fetches metadata: the controller answers as soon as it has a
-/// newer view than `known`.
+/// A broker's heartbeat, which also fetches metadata: the controller answers as soon as it has
+/// newer metadata than `known`, or else after the heartbeat interval.
 struct BrokerHeartbeatRequest {
     BrokerId broker = no_broker;
     std::int64_t broker_epoch = -1;

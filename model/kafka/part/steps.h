@@ -11,7 +11,7 @@ namespace redeliver::model::kafka {
 
 inline constexpr StepKind first_kafka_kind = first_part_kind + 24;
 
-/// A step about one record. Its subject is the record's message.
+/// A trace step about one record. The trace files it under the message that the record carries.
 template <StepKind number>
 struct RecordStep {
     using Timeless = void;
@@ -20,7 +20,7 @@ struct RecordStep {
     Name topic;
     std::int64_t offset;
     std::uint32_t broker;  ///< The broker's sim::NodeId.
-    Name detail;           ///< A group or an error, depending on the kind.
+    Name detail;           ///< A group, an error or the `acks` setting, depending on the kind.
 };
 
 // Several of these steps describe the same event. They differ only in their `Meaning` for the
@@ -33,22 +33,22 @@ using Replicated = RecordStep<4>;    ///< A record in a result topic became read
 using SendSucceeded = RecordStep<5>;
 using SendFailed = RecordStep<6>;
 using SendRetried = RecordStep<7>;
-using Delivered = RecordStep<8>;  ///< `poll` returned a message to the group that settles it.
+using Delivered = RecordStep<8>;  ///< `poll` returned a message to the group that must process it.
 using Polled = RecordStep<9>;     ///< `poll` returned any other record.
 using OffsetCommitted = RecordStep<10>;
 using CommitRefused = RecordStep<11>;
 using Truncated = RecordStep<12>;   ///< One replica truncated the record from its log.
 using Unflushed = RecordStep<13>;   ///< One replica lost the record in a power failure.
-using RecordLost = RecordStep<14>;  ///< The new leader lacks a message that was not settled.
+using RecordLost = RecordStep<14>;  ///< The new leader lacks a readable message that is not done.
 using Expired = RecordStep<15>;
 using Skipped = RecordStep<16>;
 
-/// A step about the cluster or a group. Its subject is its actor.
+/// A trace step about the cluster or a group. The trace files it under the node that acted.
 template <StepKind number>
 struct ClusterStep {
     using Timeless = void;
     static constexpr StepKind kind = first_kafka_kind + number;
-    Name what;  ///< A partition, a broker, a group or a transactional id.
+    Name what;  ///< A topic, a partition, a broker, a group or a transactional id.
     Name how;
 };
 

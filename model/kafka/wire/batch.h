@@ -49,7 +49,7 @@ public:
     using Malformed::Malformed;
 };
 
-/// The bytes must be exactly one batch, with consecutive offsets. Throws Malformed.
+/// Parses a batch. The bytes must be exactly one batch, with consecutive offsets. Throws Malformed.
 WireBatch read_batch(std::string_view bytes);
 /// Parses a batch, and adds the cost of doing so to `work`, in bytes of memory. The cost is added
 /// even if decompressing or parsing the records throws.

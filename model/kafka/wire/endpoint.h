@@ -45,7 +45,8 @@ public:
     void answer(ConnectionId connection, const Value& body);
     /// Responds to the current request with this error, instead of executing it.
     void refuse(ConnectionId connection, Error error);
-    /// The error that the request will get because it has reached the wrong node, if any.
+    /// The error that the current request will get because its connection goes to a broker id that
+    /// is not the leader (see `Node::move_leadership`), or `Error::none`.
     Error wrong_node_error(ConnectionId connection) const;
     /// Takes the reply, or returns nullopt while a Fetch, JoinGroup or SyncGroup still waits. Try
     /// again after `execute` on any connection, and after `advance`.

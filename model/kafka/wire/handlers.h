@@ -9,8 +9,8 @@
 #include "model/kafka/wire/reply.h"
 #include "model/kafka/wire/request.h"
 
-/// The request handlers, one for each Kafka API. A handler turns the request into calls of the
-/// model, and returns the body of the response.
+/// The request handlers, one for each Kafka API that is served. A handler turns the request into
+/// calls of the model, and returns the body of the response.
 namespace redeliver::model::kafka::wire {
 
 struct Call {
@@ -18,8 +18,8 @@ struct Call {
     const Peer& peer;
     const Request& request;
     const Value& body;
-    /// A handler that refuses the request explains why in `reply.problem`. The endpoint fills in
-    /// `reply.bytes`.
+    /// A handler that refuses the request may put advice for the user in `reply.problem`. The
+    /// endpoint fills in `reply.bytes`.
     Reply& reply;
     /// The SASL login in progress. Set from SaslHandshake until the login's last message.
     Login& login;

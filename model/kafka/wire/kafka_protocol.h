@@ -19,7 +19,7 @@ namespace redeliver::model::kafka::wire {
 ///
 /// Only four kinds of request can be steps, at which faults are injected: a Fetch that gives a
 /// partition's owner records of this trial, a commit that would move the offset past such records,
-/// a Produce, and an EndTxn. All other requests are answered as soon as they arrive.
+/// a Produce, and an EndTxn. The broker serves all other requests without counting them as steps.
 class KafkaProtocol final : public model::Server, public Inbox, public Outlet {
 public:
     explicit KafkaProtocol(Options options);
@@ -120,8 +120,8 @@ private:
     Memberships memberships_;
     TrialRecords records_;
     std::map<std::string, Transaction> transactions_;
-    /// Numbers each record key in order of first use in the trial. Keys get partitions round-robin
-    /// by this number, not by hash, so that every trial has the same steps.
+    /// Numbers the keys of the test messages in order of first use in the trial. `publish` picks
+    /// partitions round-robin by this number, not by hash, so that every trial has the same steps.
     std::map<std::string, std::size_t> key_numbers_;
 
     /// The workers' clock. The broker's clock follows its forward steps, and ignores `rewind`.

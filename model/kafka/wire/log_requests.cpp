@@ -11,9 +11,9 @@ namespace {
 /// `fetch.max.bytes` of the broker.
 constexpr std::int64_t max_fetch_bytes = std::int64_t{55} << 20U;
 
-/// Limits the work for one request, in the units of `read_batch`. A small request can name many
-/// batches that each decompress to 64 MiB. Past this limit the request's remaining partitions time
-/// out, and the client retries them.
+/// Limits the work for one request, in bytes of memory as `read_batch` counts them. A small request
+/// can name many batches that each decompress to 64 MiB. Past this limit the request's remaining
+/// partitions time out, and the client retries them.
 constexpr std::size_t max_work_of_request = std::size_t{128} << 20U;
 
 bool is_out_of_time(const Call& call, std::size_t work) {
@@ -85,8 +85,8 @@ AppendResult produce_to(const Call& call, const std::string& topic, const Value&
     return node.append(*node.partition(*which), batch, bytes);
 }
 
-/// Whether a produced batch got as far as the log in Kafka. Only then does Kafka's response include
-/// the log start offset.
+/// Whether real Kafka would have passed this batch to its log, even if the log then refused it.
+/// Only then does Kafka's response include the log start offset.
 bool has_reached_log(Error error, std::string_view bytes) {
     if (error == Error::none || error == Error::out_of_order_sequence_number) return true;
     // The coordinator checks a transactional batch before the log does.

@@ -13,7 +13,8 @@
 namespace redeliver::model::kafka::wire {
 
 /// Tracks which worker is which group member, and which partitions it owns. The coordinator treats
-/// the subscriptions and assignments of classic groups as opaque, so they are decoded here.
+/// the subscriptions and assignments of classic groups as opaque, so they are decoded here. Each
+/// worker connects to its own port of the broker, so a port identifies a worker.
 ///
 /// Workers that keep fetching and never join a group assign partitions manually. Each then counts
 /// as a member of a group without a name, and owns the partitions that it fetches.
@@ -42,15 +43,17 @@ public:
     bool note_fetch(Node& node, std::uint16_t port, TopicPartition partition, bool is_new);
     void end_sessions(Node& node, std::uint16_t port);
     /// The partitions that the worker at `port` owns, each with the member that may commit for it.
-    /// Without a port, lists the partitions of all workers.
+    /// Without a port, lists the partitions of all workers. Manually assigned partitions are left
+    /// out until a worker has fetched or committed offsets.
     std::vector<std::pair<GroupMember, TopicPartition>> committers(
         std::optional<std::uint16_t> port = {}) const;
     /// Commits the end offset of every owned partition, on behalf of its owner.
     void commit_everything(Node& node) const;
 
     /// Drops the subscriptions of empty groups that another group has replaced. Some consumers make
-    /// up a new group id at each start. A group that a restart or a second replica has left behind
-    /// since `keep_groups` would have unread records in every later trial.
+    /// up a new group id at each start, so a restart or a second replica leaves an empty group
+    /// behind. That group would have unread records in every later trial. A subscription is kept if
+    /// both it and its replacement already existed at `keep_groups`.
     void forget_replaced_groups();
     void keep_groups() { first_subscriptions_ = subscriptions_; }
 
@@ -58,7 +61,8 @@ public:
     std::optional<ConsumerGroups::Unfetched> unfetched_partition(Node& node) const;
     bool has_members(const std::string& group) const;
     std::set<std::uint16_t> ports() const;
-    /// All subscriptions, in the order first seen. A subscription stays after its members leave.
+    /// All subscriptions, in the order first seen. A subscription stays after its members leave,
+    /// unless `forget_replaced_groups` drops it.
     const std::vector<Subscription>& subscriptions() const { return subscriptions_; }
     std::vector<std::string> readers_of(const std::string& topic) const;
 

@@ -42,7 +42,7 @@ inline constexpr Error unknown_topic_id{100};
 inline constexpr Error mismatched_endpoint_type{114};
 
 /// One partition. The model's `Replica` validates batches and assigns offsets. `batches` keeps
-/// their bytes as the producers sent them.
+/// their bytes as the producers sent them, with the base offset and leader epoch filled in.
 struct Partition {
     struct Stored {
         std::string bytes;
@@ -99,7 +99,7 @@ public:
     /// Moves the clock, ends what has timed out, and writes the markers that are due.
     void advance(Instant now);
     std::optional<Instant> next_deadline() const;
-    /// A counter that grows whenever a fetch could get a different answer.
+    /// A counter that grows whenever a waiting fetch could get a different answer.
     std::uint64_t log_changes() const { return log_changes_; }
 
     /// Generates an id for a consumer-protocol member that does not choose its own.
@@ -114,6 +114,7 @@ public:
     /// another broker had taken over with all the data.
     void move_leadership();
     /// Returns an error if a request's leader epoch is older or newer than the current one.
+    /// `no_epoch` always passes.
     Error check_leader_epoch(Epoch epoch) const;
     /// All topics, indexed by id. Includes topics without partitions, which clients cannot see.
     const std::deque<HostedTopic>& topics() const { return topics_; }

@@ -222,7 +222,7 @@ void KafkaProtocol::execute(ConnectionId connection) {
 std::optional<Response> KafkaProtocol::reply(ConnectionId connection) {
     std::optional<Reply> reply = endpoint_->reply(connection);
     if (!reply) return {};
-    // End the test on a failed login: the client would only retry until its start-up times out.
+    // Treat a failed login as fatal: the client would only retry until its start-up times out.
     if (clients_.at(connection).is_logging_in && !reply->problem.empty())
         throw ProtocolViolation(reply->problem);
     constexpr std::size_t most_refusals = 10;
@@ -297,8 +297,8 @@ TimeLimits KafkaProtocol::time_limits() {
     if (!has_consumers_) return {};
     // Limit clock jumps, so that every member can send a heartbeat before its session expires.
     const milliseconds longest = std::min(session_timeout_ / 3, milliseconds{10'000});
-    // Jumps for Go clients are shorter: a kafka-go fetch times out after 10 s, even if its response
-    // has arrived.
+    // Limit jumps to 5 s for Go clients: a kafka-go fetch times out after 10 s, even if its
+    // response has arrived.
     return {.longest_jump = longest,
             .longest_blind_jump = milliseconds{5000},
             .horizon = horizon_with_heartbeats};

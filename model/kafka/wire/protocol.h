@@ -18,7 +18,8 @@ struct TopicOption {
 
 struct Options {
     /// Topics that exist from the start. Test messages go to the first one. If the list is empty,
-    /// they go to the first topic that a worker subscribes to.
+    /// they go to the first topic that a worker subscribes to, skipping topics that look like
+    /// retry, dead-letter or library-internal topics.
     std::vector<TopicOption> topics = {};
     /// Whether workers consume their messages from Kafka, so a trial must wait for their groups.
     bool has_consumers = true;

@@ -34,7 +34,7 @@ struct Settings {
     /// The offset at which a new log starts, as if retention had deleted the earlier records.
     std::int32_t first_offset = 0;
     /// Shorter delays than Kafka's. Its defaults protect large groups from frequent rebalances, but
-    /// in a test they only cost time.
+    /// with a few local workers they only cost time.
     GroupConfig groups = {.initial_rebalance_delay = {},
                           .consumer_heartbeat_interval = std::chrono::milliseconds{500},
                           .consumer_assignment_interval = {}};

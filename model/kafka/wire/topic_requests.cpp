@@ -34,8 +34,8 @@ TopicOutcome create_topic(const Call& call, const Value& wanted, Value& result) 
     }
     if (partitions < 1) return {invalid_partitions, "a topic needs at least one partition"};
     if (!node.has_room_for(partitions)) return {invalid_partitions, too_many_partitions};
-    // Accept any replication factor although there is one node, so that an application can run with
-    // its production settings.
+    // Accept any positive replication factor although there is one node, so that an application can
+    // run with its production settings.
     if (const std::int32_t factor = wanted["ReplicationFactor"].int32(); factor < 1 && factor != -1)
         return {invalid_replication_factor, "the replication factor must be positive, or -1"};
 

@@ -24,15 +24,15 @@ public:
                                Offset to = std::numeric_limits<Offset>::max(),
                                Isolation isolation = Isolation::read_committed);
     Offset start_of(TopicPartition partition) const;
-    /// The next owner of the partition starts where `auto.offset.reset` says.
+    /// Notes that the partition's next owner will start where `auto.offset.reset` says.
     void expect_reset(TopicPartition partition) { resets_.insert(partition); }
     /// Notes that the partition's owner fetches from `offset`. The records before it count as
     /// committed in two cases: after `expect_reset`, and if `commits_no_offsets`, which means that
     /// the consumer commits no offsets and only its fetches show its progress.
     void note_position(TopicPartition partition, Offset offset, bool commits_no_offsets);
     void note_delivery(const std::string& id, const std::string& consumer);
-    /// One Place for each topic that has records of this trial. Records of open or aborted
-    /// transactions are left out.
+    /// Lists this trial's records and their delivery state, in one `Place` for each topic that has
+    /// any. Records of open or aborted transactions are left out.
     std::vector<Place> places(Node& node, const Memberships& memberships);
     /// The key and value of the record with this id, as listed by `places`.
     const OutgoingMessage& message(const std::string& id) const { return messages_.at(id); }
@@ -47,12 +47,13 @@ private:
     std::map<std::string, OutgoingMessage> messages_;
 };
 
-/// Joins the record's value, key and headers into one text. The tester searches this text to find
-/// the message that the record belongs to.
+/// Joins the record's value, key and headers into one text. `redeliver test` searches this text to
+/// find the message that the record belongs to.
 std::string text_of(const WireRecord& record);
 
-/// The record for the fields of --message. `@key` is its key, `@value` its value, and any other
-/// `@NAME` a header. Without `@value`, the value is a JSON object of the remaining fields.
+/// Builds a record from the fields that the user gave with --message. A field named `@key` sets the
+/// record's key, one named `@value` its value, and any other `@NAME` the header NAME. Without
+/// `@value`, the value is a JSON object of the remaining fields.
 WireRecord record_of(const MessageFields& fields);
 
 }  // namespace redeliver::model::kafka::wire
