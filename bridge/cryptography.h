@@ -15,8 +15,8 @@ public:
     virtual ~TlsSession() = default;
 
     /// Takes bytes from the client, in chunks of any size, and returns the plaintext. Throws
-    /// model::ProtocolViolation if the client refuses the certificate, or has no version or cipher
-    /// in common with the server.
+    /// model::ProtocolViolation if the client refuses the certificate, needs HTTP/2, or has no
+    /// version or cipher in common with the server.
     virtual std::string decrypt(std::string_view bytes) = 0;
     /// Encrypts bytes for the client. They are buffered until the handshake is complete.
     virtual void encrypt(std::string_view bytes) = 0;

@@ -66,8 +66,8 @@ using Extensions = std::vector<std::pair<int, std::string>>;
 /// Makes an X.509 certificate, which is self-signed if `issuer` is null.
 Certificate make_certificate(std::string_view name, EVP_PKEY* key, Extensions extensions,
                              X509* issuer, EVP_PKEY* issuer_key) {
-    // Tests move the workers' clocks forward, and the jumps add up over all trials that reuse the
-    // same processes. The certificate must not expire because of that.
+    // `redeliver test` moves the workers' clocks forward, and the jumps add up over all trials that
+    // reuse the same processes. The certificate must not expire because of that.
     constexpr int valid_days = 100 * 365;
     Certificate certificate(X509_new());
     X509* const own = certificate.get();
@@ -142,7 +142,7 @@ public:
 
 private:
     /// Throws ProtocolViolation for the TLS errors that the user must fix. Other errors are
-    /// ignored: they come from clients that give up, which is normal after a fault.
+    /// ignored: they usually come from clients that give up, which is normal after a fault.
     static void explain(unsigned long error) {
         constexpr std::array distrust = {
             SSL_R_TLSV1_ALERT_UNKNOWN_CA, SSL_R_SSLV3_ALERT_BAD_CERTIFICATE,

@@ -17,7 +17,7 @@ namespace {
 
 using Hash = Cryptography::Hash;
 
-// Nothing is secret in a test, and fixed values give every login the same bytes.
+// A test broker has no secrets to protect, so the salt and the server's nonce are fixed.
 constexpr std::string_view scram_salt = "redeliver's salt";
 constexpr std::string_view server_nonce = "redeliver";
 /// The lowest PBKDF2 iteration count that Kafka's clients accept.

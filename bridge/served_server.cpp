@@ -59,8 +59,8 @@ public:
                 // Serving a client may remove it.
                 if (serve((next++)->first)) has_changed = true;
         report_news();
-        // The broker's deadlines do not include heartbeats, so wake up every 250 ms while clients
-        // are connected. Heartbeats are at least 500 ms apart.
+        // Wake up at the next deadline of the broker or of a blocked request, and at least every
+        // 250 ms while clients are connected.
         sim::WallTime next = now_ + milliseconds{clients_.empty() ? 60'000 : 250};
         next = std::min(next, server_->time_limits().next_deadline.value_or(next));
         for (const auto& [id, client] : clients_)

@@ -25,7 +25,8 @@ constexpr std::chrono::seconds closing_time{2};
 /// How long to pause after `accept` fails, usually because the process is out of file descriptors.
 constexpr std::chrono::milliseconds pause_when_exhausted{100};
 
-/// Returns `?` as the host after an error, which happens if the peer has already disconnected.
+/// Converts an endpoint to a SocketAddress. The host is `?` after an error, which happens if the
+/// peer has already disconnected.
 SocketAddress address_of(const tcp::endpoint& end, const Failure& error) {
     if (error) return {"?", 0};
     return {end.address().to_string(), end.port()};

@@ -76,8 +76,9 @@ public:
     virtual void end_input(ConnectionId client) = 0;
     /// While this is false, the client is not read, so TCP slows it down.
     virtual bool wants_input(ConnectionId /*client*/) const { return true; }
-    /// Does the broker's pending work. Called after every socket event. Returns the longest time to
-    /// wait before the next call, or nothing if there is no deadline.
+    /// Does the broker's pending work. Called after a client has connected, sent data or
+    /// disconnected. Returns the longest time to wait before the next call, or nothing if there is
+    /// no deadline.
     virtual std::optional<sim::Duration> serve() = 0;
 };
 
@@ -96,7 +97,7 @@ public:
     void stop_on_signals();
     /// Serves until it is stopped, or until the broker shuts it down.
     void run();
-    /// May be called from another thread.
+    /// Makes the server shut down, so that `run` returns. May be called from another thread.
     void stop();
 
 private:

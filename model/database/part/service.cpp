@@ -146,7 +146,7 @@ bool DatabaseService::obey(std::string_view words, sim::Duration) {
         ++takers_;
         return server_.take_connections() > 0;
     }
-    if (lock_holders_++ > 0) return false;  // The rows are locked already.
+    if (lock_holders_++ > 0) return false;  // An earlier command still holds locks.
     const std::string_view locked = database_orders::locked_table_in(words).value();
     bool has_rows = false;
     submit_for_stranger(database::Begin{});

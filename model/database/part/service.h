@@ -17,7 +17,8 @@
 
 namespace redeliver::model {
 
-/// Observes all input to the database model, in order, so that it can be replayed on a real server.
+/// Observes the statements, disconnects and restarts of the database model, in order, so that they
+/// can be replayed on a real server.
 class Witness {
 public:
     virtual ~Witness() = default;
@@ -76,7 +77,7 @@ public:
     /// Loads initial data before the trial. The statement is dated a year back, so that no failover
     /// loses it.
     void load(const database::Statement& statement);
-    /// Passes all further input to the witness too. The witness must outlive the service.
+    /// Registers the witness, which must outlive the service.
     void tell(Witness& witness) {
         witness_ = &witness;
         witness.began(server_);
@@ -109,7 +110,7 @@ protected:
     struct Session {
         sim::ExchangeId exchange;
         sim::NodeId client = sim::NodeId::none;
-        /// The subject of the client's current request.
+        /// What the client's current request is about, usually a message.
         sim::Subject about = sim::Subject::none;
     };
 
@@ -120,7 +121,7 @@ protected:
             make_room_for(number);
         return sessions_[number];
     }
-    /// Records the steps for a database event, such as a commit.
+    /// Adds steps to the trial's timeline for a database event, such as a commit.
     virtual void report(const database::Event& event) = 0;
     /// Formats a column value for the state tables of a report.
     virtual std::string cell_text(std::size_t table, std::size_t column,

@@ -10,8 +10,8 @@ namespace redeliver::model::database {
 
 namespace {
 
-// Rounds a size up to the allocator's next size class. Allocators have four classes per power of
-// two, and a smaller request would waste the rest of the block.
+// Rounds a size up to the allocator's next size class. Allocators such as jemalloc have four
+// classes per power of two, and a smaller request would waste the rest of the block.
 std::size_t allocated_for(std::size_t bytes) {
     const std::size_t step = std::max<std::size_t>(16, std::bit_floor(bytes) / 4);
     return (bytes + step - 1) / step * step;

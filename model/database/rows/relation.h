@@ -41,27 +41,27 @@ public:
     enum class Change : std::uint8_t { none, written, removed };
 
     struct Row {
-        /// A row number that is unique in the table and grows with each insert. 0 in an unused
-        /// place.
+        /// A row number that is unique in the table and grows with each insert. 0 in an unused slot
+        /// of the row array.
         std::uint64_t birth = 0;
-        /// The stamp of the last update. It may be 0 if that equals `birth`, because zeros compress
-        /// best.
+        /// The logical time of the last update. It may be 0 if that equals `birth`, because zeros
+        /// compress best.
         std::uint64_t rewritten = 0;
         Holder holder = nobody;
-        std::uint32_t pending = 0;  ///< The holder's newest image.
+        std::uint32_t pending = 0;  ///< The newest version: in `images_`, or `in_place`.
         /// The queue of sessions that wait for the row's lock, or 0 if there is none.
         std::uint32_t queue = 0;
-        bool committed = false;  ///< Whether the values in the row's place are committed.
+        bool committed = false;  ///< Whether the values in the row's own slot are committed.
         Change change = Change::none;
 
-        /// The logical time at which the values in place were written. A table scan returns rows in
-        /// this order.
+        /// The logical time at which the values in the row's own slot were written. A table scan
+        /// returns rows in this order.
         std::uint64_t stamp() const { return std::max(birth, rewritten); }
     };
 
     struct Conflict {
-        /// A conflict is `undecided` if it depends on whether the row's holder commits or rolls
-        /// back.
+        /// A conflict is `undecided` if it depends on whether the transaction that has locked the
+        /// row commits or rolls back.
         enum class Kind : std::uint8_t { none, undecided, certain };
         Kind kind = Kind::none;
         RowId row = no_row;
@@ -75,11 +75,13 @@ public:
     std::uint32_t places() const { return rows_.size(); }
     Row& row(RowId row) { return rows_[row]; }
     const Row& row(RowId row) const { return rows_[row]; }
-    /// The plain indexes. They may lack the newest rows until you call `complete_indexes`.
+    /// The non-unique, ordered indexes. They may lack the newest rows until you call
+    /// `complete_indexes`.
     const std::vector<OrderedIndex>& indexes() const { return indexes_; }
     void complete_indexes() { index_up_to(places()); }
 
-    /// The values in the row's place: the committed ones, or those of a row that is being inserted.
+    /// The values in the row's own slot: the committed ones, or those of a row that is being
+    /// inserted.
     const Value* values(RowId row) const { return values_of(rows_[row]); }
     RowView view(const Value* values) const { return {values, width_}; }
 
@@ -91,7 +93,7 @@ public:
         if (!changed_by_viewer) return row.committed ? values_of(row) : nullptr;
         return row.change == Change::removed ? nullptr : image(row, row.pending);
     }
-    /// Returns the stamp of the version that `visible` returns.
+    /// Returns the logical time at which the version that `visible` returns was written.
     std::uint64_t visible_stamp(const Row& row, Holder viewer) const {
         const bool rewritten =
             row.holder == viewer && row.change == Change::written && row.pending != in_place;
@@ -105,47 +107,49 @@ public:
     }
 
     /// Looks for a unique violation: a row other than `except` that has the same values in this
-    /// key, or may have them once its holder ends.
+    /// unique key, or may have them once the transaction that has locked it ends.
     Conflict find_conflict(KeyId key, const Value* values, Holder viewer, RowId except) const;
 
     struct Draft {
         RowId row;
         Value* values;  ///< Fill these in with `set`.
     };
-    /// Allocates a place for a new row, which no transaction sees yet.
+    /// Allocates a slot for a new row, which no transaction sees yet.
     Draft draft(Holder holder);
-    /// Writes a field of a draft or a new image. Never assign directly: the relation must know
-    /// whether it has large values, which own memory.
+    /// Writes a field of a draft or of a new row version. Never assign directly: the relation must
+    /// know whether it has large values, which own memory.
     void set(Value& field, const Value& value) {
         if (value.is_large()) [[unlikely]]
             has_large_values_ = true;
         field = value;
     }
-    /// Makes a draft visible to its holder and to the plain indexes (see invariant 5). It is not
-    /// added to the keys.
+    /// Makes a draft visible to the transaction that inserts it, and calls `enter_indexes`. The row
+    /// is not added to the unique keys.
     void publish(RowId row);
     /// Drops a draft that was not published.
     void discard(RowId row);
 
-    /// Starts an update: returns a new image of the row, copied from the version that its holder
-    /// sees. `touched` is a bit mask of the columns that the caller may change.
+    /// Starts an update: returns a new image (version) of the row, copied from the one that the
+    /// locking transaction sees. `touched` is a bit mask of the columns that the caller may change.
     Value* rewrite(RowId row, std::uint64_t touched);
-    /// Adds the row's newest image to the plain indexes, unless they do not cover the row yet (see
-    /// invariant 5).
+    /// Adds the row's newest version to the non-unique indexes. Does nothing if they do not cover
+    /// the row yet, because they are filled lazily.
     void enter_indexes(RowId row) {
         if (row < indexed_) enter_newest(row);
     }
-    /// Adds the values in the row's place to all keys. They must not conflict with any other row.
+    /// Adds the values in the row's own slot to all unique keys. They must not conflict with any
+    /// other row.
     void enter_keys(RowId row);
     /// The fast path of an insert. If no key has an entry with the draft's hash, adds the draft to
     /// all keys and returns true. If one has, changes nothing and returns false.
     bool enter_keys_if_new(const Draft& draft);
-    /// Adds the row's newest image to one key. The image must not conflict with any other row.
+    /// Adds the row's newest version to one unique key. That version must not conflict with any
+    /// other row.
     void enter_key(RowId row, KeyId key);
-    /// Whether the newest image needs a new entry in this key: it is the row's first image, or its
-    /// key values differ from those of the previous image.
+    /// Whether the row's newest version needs a new entry in this key: it is the first version, or
+    /// its key values differ from those of the previous one.
     bool newest_needs_key(RowId row, KeyId key) const;
-    /// Marks the row as deleted by its holder.
+    /// Marks the row as deleted by its holder, the transaction that has locked it.
     void remove(RowId row);
 
     /// The effect of a commit on one row. `before` is null for an insert, and `after` for a delete.
@@ -160,7 +164,7 @@ public:
     /// Undoes the holder's changes and unlocks the row.
     void roll_back(RowId row);
 
-    /// Finds the row with this `birth` number, or returns `no_row`. The place `guess` is tried
+    /// Finds the row with this `birth` number, or returns `no_row`. The slot `guess` is tried
     /// first.
     RowId locate(RowId guess, std::uint64_t birth) const;
 
@@ -174,7 +178,7 @@ public:
 
     /// Returns a copy of a row's values that stays valid until `reclaim`.
     [[gnu::noinline]] const Value* keep_copy(const Value* values);
-    /// Frees the removed rows and replaced images for reuse, and packs (compresses) old rows.
+    /// Frees the removed rows and replaced row versions for reuse, and packs (compresses) old rows.
     void reclaim() {
         if (is_untidy_) tidy();
         rows_.pack_old();
@@ -198,7 +202,7 @@ private:
     };
     struct Image {
         std::uint64_t stamp = 0;
-        // A bit mask of the columns that may differ from the older image.
+        // A bit mask of the columns that may differ from the row's previous version.
         std::uint64_t touched = 0;
         std::uint32_t older = 0;
     };
@@ -208,7 +212,7 @@ private:
     static constexpr std::uint32_t in_place = no_image - 1;
     static constexpr std::uint64_t every_column = ~std::uint64_t{0};
 
-    /// Once the plain indexes lack twice this many rows, `reclaim` indexes all but the newest
+    /// Once the non-unique indexes lack twice this many rows, `reclaim` indexes all but the newest
     /// `index_batch` rows.
     static constexpr std::uint32_t index_batch = 256;
 
@@ -249,7 +253,7 @@ private:
     const Table& table_;
     std::size_t width_;
     std::uint64_t next_stamp_ = 1;
-    /// Whether `tidy` has work: rows or images to free, or many rows to index.
+    /// Whether `tidy` has work: rows or row versions to free, or many rows to index.
     bool is_untidy_ = false;
     /// Whether a large value, which owns memory, was ever stored. Until then, values can be copied
     /// with memcpy and need no destructor.
@@ -260,7 +264,7 @@ private:
     std::vector<Key> keys_;
     std::vector<OrderedIndex> indexes_;
     std::uint64_t key_columns_ = 0;    // A bit mask of the columns that are in any key.
-    std::uint64_t index_columns_ = 0;  // A bit mask of the columns that are in any plain index.
+    std::uint64_t index_columns_ = 0;  // A bit mask of the columns that are in any of `indexes_`.
     std::vector<RowId> free_places_;
     std::vector<RowId> retired_places_;
     std::vector<std::uint32_t> free_images_;

@@ -248,7 +248,7 @@ std::uint64_t Relation::touched_columns(const Row& row) const {
     return touched;
 }
 
-// Removes all images of the row except `survivor` from the keys and indexes.
+// Removes all versions of the row except `survivor` from the keys and indexes.
 void Relation::leave_superseded(RowId row_id, const Value* survivor) {
     const Row& row = rows_[row_id];
     const std::uint64_t touched = touched_columns(row);

@@ -28,8 +28,8 @@ struct BlockedRead {
     /// When the read times out. Without a deadline, it waits forever.
     std::optional<sim::WallTime> deadline;
     /// The read's sequence number by arrival. Reads with equal deadlines time out in this order.
-    /// This is the only ordering in which the model differs from the real server, which uses the
-    /// memory addresses of the connections (encodeTimeoutKey in redis/src/timeout.c).
+    /// The real server orders them by the memory addresses of the connections instead
+    /// (encodeTimeoutKey in redis/src/timeout.c).
     std::uint64_t number = 0;
 };
 

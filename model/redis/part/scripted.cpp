@@ -81,7 +81,7 @@ void ScriptContext::show_deleted(std::string_view stream, std::string_view id) {
 }
 
 void ScriptedRedis::attach_script(const RedisRequest& slot, sim::Subject subject, Script script) {
-    // An earlier request in this slot may never have reached the server.
+    // Request objects are reused. Drop the script of an earlier request that never arrived.
     std::erase_if(scripts_, [&](const Attached& each) { return each.slot == &slot; });
     if (script) scripts_.push_back({&slot, subject, std::move(script)});
 }

@@ -66,8 +66,8 @@ public:
                   std::function<bool(std::string_view)> is_message)
         : world_(world), service_(service), is_message_(std::move(is_message)) {}
 
-    /// Makes the server run `script` when the request in this slot arrives. With an empty script,
-    /// the server executes the request's own commands.
+    /// Makes the server run `script` when the request `slot` arrives. With an empty script, the
+    /// server executes the request's own commands.
     void attach_script(const RedisRequest& slot, sim::Subject subject, Script script);
 
     void on_request(sim::ExchangeId exchange) override;

@@ -33,7 +33,7 @@ constexpr std::uint64_t operator_session = 0;
 
 RedisService::RedisService(sim::World& world, const redis::Configuration& configuration)
     : world_(world), server_(configuration) {
-    // Reserve enough for a small story. Its world is built once and reused for all its trials.
+    // Reserve enough for a small story, so that its trials seldom need to grow these vectors.
     sessions_.resize(48);
     names_.resize(16, sim::Name::none);
     out_.replies.reserve(4);
@@ -70,8 +70,8 @@ inline bool RedisService::turn_to(Session& client, sim::StepNumber cause) {
     return world_.network().is_owed(client.exchange);
 }
 
-/// Sends an empty reply. Clients treat all empty replies alike, so each is stored as NilArray.
-/// `content` is the hash of the reply that Redis would really send.
+/// Replies to a read or XAUTOCLAIM that found nothing. Clients treat both alike, so the reply is
+/// stored as NilArray. `content` is the hash of the reply that Redis would really send.
 inline void RedisService::answer_nothing(const Session& client, std::uint64_t content) {
     if (!std::holds_alternative<redis::NilArray>(*client.answer))
         client.answer->emplace<redis::NilArray>();

@@ -70,7 +70,8 @@ public:
     /// Executes a command from outside the simulated system at once. Network faults do not affect
     /// it.
     void submit_from_outside(const redis::Command& command) { submit_for_operator(command); }
-    /// Runs one command of a script and returns its reply. The script records its own steps.
+    /// Runs one command of a script and returns its reply. The removal of a stream entry is not
+    /// recorded as a step, so the script must record that itself.
     redis::Reply call(const redis::Command& command);
     /// Returns the clients that are waiting for a reply, oldest request first.
     std::vector<sim::NodeId> waiting() const;
@@ -120,8 +121,9 @@ private:
     template <sim::Payload P>
     void record(std::uint64_t by, std::uint64_t label, const P& what);
     void report_forgotten(const redis::Forgotten& event);
-    /// Counts one reply to the client, and sets the reply's causing step: `client.told`, or else
-    /// `cause`. Returns whether this is the final reply, and the client still waits for it.
+    /// Counts one reply to the client, and sets the step that the timeline shows as its cause:
+    /// `client.told`, or else `cause`. Returns whether this is the final reply, and the client
+    /// still waits for it.
     bool turn_to(Session& client, sim::StepNumber cause);
     void answer(const Session& client, redis::Reply& reply);
     void answer_nothing(const Session& client, std::uint64_t content);

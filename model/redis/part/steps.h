@@ -4,7 +4,8 @@
 
 #include "model/actor_steps.h"
 
-/// The steps that Redis records in a trial. A step's actor is the client that caused it.
+/// The steps that Redis records in a trial. A step's actor is the client that caused it, or Redis
+/// itself for steps about removed or lost data.
 namespace redeliver::model {
 
 /// Identifies a stream entry by its id and its stream.
@@ -15,7 +16,7 @@ struct EntryKey {
     friend bool operator==(const EntryKey&, const EntryKey&) = default;
 };
 
-/// XADD put the message into the stream that workers read.
+/// XADD put the message into a stream, and not as a dead letter.
 struct Added {
     static constexpr StepKind kind = first_kind + 10;
     EntryKey entry;
@@ -41,7 +42,7 @@ struct Reread {
     std::uint32_t spare = 0;
 };
 
-/// XAUTOCLAIM or XCLAIM changed the owner of a pending entry.
+/// XAUTOCLAIM or XCLAIM gave a pending entry to a consumer, which may be its previous owner.
 struct Claimed {
     static constexpr StepKind kind = first_kind + 13;
     EntryKey entry;
@@ -95,7 +96,7 @@ struct ConsumerDeleted {
     Name consumer;
 };
 
-/// A restart or failover of the broker lost a write that concerned this message.
+/// A restart or failover of the broker lost a write. `what` says which kind.
 struct BrokerForgot {
     // NOLINTNEXTLINE(performance-enum-size): a payload has no padding.
     enum class What : std::uint32_t {

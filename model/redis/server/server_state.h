@@ -56,7 +56,8 @@ struct Server::State {
     Role role = Role::primary;
     /// The writes that the current command has propagated so far, to be appended to the journal.
     std::vector<Command> logged;
-    /// The callback that answers `Hosted` commands. It may be empty if none are submitted.
+    /// The callback that answers `Hosted` commands, which concern the connection or the server
+    /// process, not the data. It may be empty if none are submitted.
     Host host;
     /// The sessions that were unblocked and have pipelined commands to run, in the order of
     /// unblocking.

@@ -62,9 +62,9 @@ void Server::State::block(SessionId session, const SharedCommand& read, Millisec
     blocked.add(session, read, deadline_of(time, now, configuration.timer_granularity));
 }
 
-/// Serves a signalled key as Redis 7.2 and later do: each blocked client executes its command
-/// again, over all its keys. If it still finds nothing, it goes to the end of their queues and
-/// keeps its deadline.
+/// Serves the reads that wait for a changed key, as Redis 7.2 and later do: each blocked client
+/// executes its command again, over all its keys. If it still finds nothing, it goes to the end of
+/// their queues and keeps its deadline.
 /// Source: handleClientsBlockedOnKey, unblockClientOnKey in redis/src/blocked.c (7.2.5, 7.4.1).
 void Server::State::retry_queue(const BlockedReads::Queue& queue, sim::WallTime now, Output& out) {
     boost::container::small_vector<BlockedRead*, 16> reads;
@@ -144,8 +144,8 @@ sim::WallTime Server::State::next_expiry() const {
     return sim::WallTime{expiry->first + Milliseconds{1}};
 }
 
-/// Works in the order of Redis's event loop: first all read timeouts, then all key expiries, then
-/// the commands that these have unblocked.
+/// Handles everything that is due, in the order of Redis's event loop: first all read timeouts,
+/// then all key expiries, then the commands that these have unblocked.
 void Server::State::advance(sim::WallTime now, Output& out) {
     while (is_due(now)) {
         while (blocked.next_timeout() <= now)

@@ -22,7 +22,7 @@ inline void Body::Content::take_hash() {
 void Body::Content::destroy() const { ::operator delete(const_cast<Content*>(this)); }
 
 Body::Content* Body::make(const FieldView* fields, std::size_t count) {
-    constexpr std::size_t most_bytes = 1u << 30;  // STREAM_LISTPACK_MAX_SIZE, with room to spare
+    constexpr std::size_t most_bytes = 1u << 30;  // Redis's STREAM_LISTPACK_MAX_SIZE
     std::size_t bytes = 0;
     for (std::size_t i = 0; i < count; ++i)
         bytes += fields[i].first.size() + fields[i].second.size();

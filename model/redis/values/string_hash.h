@@ -10,7 +10,7 @@
 namespace redeliver::model::redis {
 
 /// The fields and values of a Redis hash, in insertion order. Real Redis keeps that order for a
-/// hash of up to 128 short fields, and guarantees no order for large hashes.
+/// small hash (see `hash-max-listpack-entries`), but not for a large one.
 /// Source: hashTypeSet in redis/src/t_hash.c (7.0.15).
 class StringHash {
 public:

@@ -19,7 +19,8 @@ class DataObserver {
 public:
     virtual ~DataObserver() = default;
 
-    /// Called after each request. For a transaction or a script, `commands` are those that it ran.
+    /// Called after each request, except for setup commands such as AUTH and for commands that are
+    /// only queued after MULTI. For a transaction or a script, `commands` are those that it ran.
     virtual void executed(const std::vector<ExecutedCommand>& commands, bool changed_data) = 0;
     /// Called after a rollback to the checkpoint has undone the recent commands.
     virtual void rolled_back() {}

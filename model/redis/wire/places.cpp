@@ -32,7 +32,7 @@ std::vector<Item> stream_items(std::uint32_t database, const std::string& name,
             item.text += fmt::format("{}\n{}\n", entry.body.field(i), entry.body.value(i));
         item.short_id = to_string(entry.id);
     }
-    // A deleted entry stays in the pending list until it is acknowledged.
+    // Also list the entries that were deleted from the stream but are still pending.
     for (const GroupSnapshot& group : stream.groups)
         for (const PendingSnapshot& row : group.pending)
             if (std::ranges::count(items, to_string(row.id), &Item::short_id) == 0)

@@ -20,11 +20,12 @@ struct ReadGroup {
 };
 
 /// Returns the `Item::id` of a stream entry. It includes the database and the stream, because
-/// entries of two streams often get the same entry id while the test's clock is stopped.
+/// entries of two streams often get the same entry id while `redeliver test` holds the clock still.
 std::string item_id(std::uint32_t database, const std::string& stream, const std::string& entry);
 
-/// Appends one Place for each key of a database. Only the groups in `read` decide whether an entry
-/// is unread, delivered or acknowledged. Other groups belong to services that are not under test.
+/// Appends each key of a database, with its contents, to `places`. Only the groups in `read` decide
+/// whether an entry is unread, delivered or acknowledged. Other groups belong to services that are
+/// not under test.
 void add_places(std::uint32_t database, const Snapshot& data, const std::set<ReadGroup>& read,
                 WallMillis now, std::vector<Place>& places);
 

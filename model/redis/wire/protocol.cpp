@@ -347,7 +347,7 @@ void RedisProtocol::set_time(sim::WallTime now) {
     now_ = now;
     backend_->set_time(now);
     if (std::chrono::abs(now - cached_at_) < resolution) return;
-    // A blocked pop (such as BLPOP) needs no new prediction, because time alone cannot fill a list.
+    // Skip `predict` for a blocked pop (such as BLPOP), because time alone cannot fill a list.
     for (auto& [id, client] : clients_)
         if (client.pop && client.request.role == Request::Role::waiting &&
             client.predicted_for == version_)

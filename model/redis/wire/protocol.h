@@ -20,11 +20,11 @@ namespace redeliver::model::redis::wire {
 ///
 /// No command blocks in the backend. Instead, this class holds a blocking read as a waiting request
 /// until there is something to return. So the trial loop decides which worker gets a message, and
-/// no timeout depends on the backend's clock, which is stopped.
+/// no timeout depends on the backend's clock.
 class RedisProtocol final : public model::Server, public Inbox {
 public:
     struct Options {
-        /// Where `publish` puts messages. By default, the first stream that a worker reads.
+        /// Where `publish` puts messages. By default, the first stream read with XREADGROUP.
         std::optional<std::string> stream = {};
         /// False if the user's own command (`--publish`) publishes the messages.
         bool publishes = true;
@@ -83,7 +83,7 @@ public:
     Backend& backend() { return *backend_; }
     const std::set<std::uint32_t>& databases() const { return databases_; }
     WallMillis now() const { return to_millis(now_); }
-    /// Whether a client has ever waited for this key's entries, or read them in a group.
+    /// Whether a client has ever named this key in a blocking read or pop, or in XREADGROUP.
     bool is_queue(std::uint32_t database, const std::string& key) const {
         return queues_.contains({database, key});
     }
@@ -92,7 +92,7 @@ private:
     /// The commands between MULTI and EXEC.
     struct Transaction {
         std::vector<std::string> commands = {};
-        /// The combined shapes, texts and item ids of the queued commands.
+        /// The `shape`, `texts` and `item_ids` of all queued commands, concatenated.
         Request parts = {};
         std::vector<ExecutedCommand> queued = {};
     };
@@ -155,8 +155,8 @@ private:
     std::optional<ReadGroup> source_;
     bool creates_group_ = false;
 
-    /// Incremented when the data changes or the clock moves far enough. That invalidates the caches
-    /// below.
+    /// Incremented when the data changes or the clock moves far enough. `predict` then runs again
+    /// for the current requests.
     std::uint64_t version_ = 0;
     sim::WallTime cached_at_{};
     std::map<std::uint32_t, Snapshot> snapshots_;

@@ -28,7 +28,8 @@ bool is_setup(std::string_view command) {
     return commands.contains(command);
 }
 
-/// Commands that Redis refuses when its memory is full. Most scripts and transactions use one.
+/// Common commands that Redis refuses when its memory is full. Most scripts and transactions use
+/// one.
 bool needs_memory(std::string_view command) {
     static const Commands commands = {"EVAL",   "EVALSHA", "EXEC",  "HINCRBY", "HSET",  "INCR",
                                       "INCRBY", "LPUSH",   "RPUSH", "SADD",    "SET",   "SETEX",

@@ -9,7 +9,8 @@
 /// Gives Redis requests the readable step names that reports show.
 namespace redeliver::model::redis::wire {
 
-/// Returns the command's name in upper case, with its subcommand if any: `XACK`, `XGROUP CREATE`.
+/// Returns the command's name in upper case, as in `XACK`. For SCRIPT, and for commands whose
+/// subcommands the model knows, the subcommand follows: `XGROUP CREATE`.
 std::string command_name(const Words& words);
 
 /// Whether the command only reads. Unknown commands count as writes.
@@ -18,9 +19,9 @@ bool is_read_only(std::string_view command);
 /// Names a transaction after its queued commands, as in `EXEC (ZADD HSET)`.
 std::string transaction_name(const std::vector<std::string>& queued);
 
-/// Names a call of a Lua script. In order of preference: by its first comment unless that is a
-/// licence (`EVAL (Finish the job)`), by an argument that the script switches on (`EVAL ack`), or
-/// by the commands with which it writes (`EVAL (LREM ZADD)`).
+/// Names a call of a Lua script. In order of preference: by the comment that it starts with
+/// (`EVAL (Finish the job)`), by an argument that it switches on (`EVAL ack`), or by the commands
+/// with which it writes (`EVAL (LREM ZADD)`). A licence or a list of parameters is not used.
 std::string script_name(std::string_view source, const Words& call);
 
 /// Returns the name that earlier releases gave a script, which stored files may still use: `EVAL`

@@ -16,8 +16,8 @@
 /// Amazon SQS as a state machine. Source: the API description of 2012-11-05 that botocore ships,
 /// and the answers of AWS that LocalStack's tests record.
 ///
-/// It makes no random choices: a standard queue delivers its oldest visible messages, and delivers
-/// a message twice only if the caller asks for that.
+/// It makes no random choices: a standard queue delivers its oldest visible messages, and never
+/// delivers a message again before its visibility timeout has ended.
 namespace redeliver::model::sqs {
 
 /// Message ids count from 1 across all queues. A message keeps its id in a dead-letter queue.
@@ -53,8 +53,8 @@ struct QueueSettings {
     sim::Duration retention = std::chrono::days{4};
     /// Whether DeduplicationScope is `messageGroup` instead of `queue`.
     bool deduplicates_by_group = false;
-    /// This and `max_receive_count` are the redrive policy. It has no effect while no queue has
-    /// this name.
+    /// This and `max_receive_count` are the redrive policy. The policy has no effect unless the
+    /// dead-letter queue exists.
     std::string dead_letter_queue = {};
     std::uint32_t max_receive_count = 10;
 };
@@ -172,18 +172,19 @@ public:
     std::vector<StoredMessage> receive(const std::string& queue, const Receive& command);
 
     /// Deletes a message, and returns whether it was in the queue. SQS reports success in both
-    /// cases. AWS says that a delete with an outdated receipt "might not" work. This function
-    /// always deletes, so skip the call to simulate the other outcome.
+    /// cases. AWS says that a delete with the receipt of an earlier receive "might not" work. This
+    /// function always deletes, so skip the call to simulate the other outcome.
     bool delete_message(const std::string& queue, Receipt receipt);
     /// Whether the message is still there, and has been received again since this receipt.
     bool is_outdated(const std::string& queue, Receipt receipt) const;
     /// Whether this is a FIFO queue, and the receipt's visibility timeout has ended. SQS then
-    /// refuses a delete, so ask this first.
+    /// refuses a delete, so check this before `delete_message`.
     bool has_expired(const std::string& queue, Receipt receipt) const;
 
-    /// The new timeout counts from now. Zero makes the message visible at once, which is also how
-    /// to get a duplicate delivery. An outdated receipt gets `no_such_message`. A standard queue
-    /// hides a message again if its timeout has ended and nobody has received it since.
+    /// Sets a message's visibility timeout, counted from now. Zero makes the message visible at
+    /// once. Returns `expired` if `has_expired` is true. Otherwise returns `no_such_message` if the
+    /// message is gone, or has been received again since this receipt. On a standard queue, the
+    /// call can also hide a message whose timeout has already ended.
     VisibilityChange change_visibility(const std::string& queue, Receipt receipt,
                                        sim::Duration timeout);
 

@@ -58,13 +58,15 @@ public:
     /// Throws std::logic_error if there is no such queue.
     Client(SimulatedService& service, std::string queue);
 
-    /// `delay` is DelaySeconds, which a FIFO queue does not take.
+    /// Sends a message. `delay` is DelaySeconds. Real SQS refuses it on a FIFO queue, but this
+    /// function does not check that.
     bool send(sim::Subject about, Message message, std::optional<sim::Duration> delay = {});
-    /// A long poll for up to 10 messages.
+    /// A long poll. Throws std::logic_error unless `max_messages` is from 1 to 10.
     std::vector<Received> receive(std::size_t max_messages = 1,
                                   sim::Duration wait = std::chrono::seconds{20});
-    /// If the message has been received again since, the call succeeds but deletes nothing. On a
-    /// FIFO queue, it fails once the visibility timeout has ended.
+    /// Deletes a message. On a standard queue, the call succeeds but deletes nothing if the message
+    /// has been received again since. On a FIFO queue, the call fails once the visibility timeout
+    /// has ended.
     bool delete_message(const Received& message);
     bool change_visibility(const Received& message, sim::Duration timeout);
 

@@ -36,7 +36,8 @@ public:
 
     Json execute(const Call& call, const Json& request);
 
-    /// Returns the name of the queue in `QueueUrl`. In a test, an unknown queue is created.
+    /// Returns the name of the queue in `QueueUrl`. If that queue does not exist, `redeliver test`
+    /// creates it, and `redeliver serve` throws ApiError.
     std::string queue_in(const Json& request);
     /// Decodes the entry's `ReceiptHandle`. Returns nothing if it is not a handle of this queue.
     static std::optional<Receipt> receipt_in(const Json& entry, const std::string& queue);
@@ -95,8 +96,8 @@ private:
     Options options_;
     std::string first_queue_;
     std::map<std::string, QueueDetails> details_;
-    /// The queue attributes from the options. In a test they override those of a worker's
-    /// CreateQueue.
+    /// The queue attributes from the options. Under `redeliver test`, they override those of a
+    /// worker's CreateQueue.
     std::map<std::string, QueueAttributes> chosen_;
     std::set<std::string> created_on_first_use_;
     /// Messages that the fault `delivered_twice` will deliver again, even after a delete.
@@ -108,7 +109,8 @@ private:
     /// the byte count is exact.
     std::size_t claimed_messages_ = 0;
     sim::Duration clock_offset_ = {};
-    /// Makes message ids differ between runs, because a worker may have stored earlier ones.
+    /// Makes message ids differ each time redeliver starts, because a worker may have stored
+    /// earlier ones.
     std::optional<sim::WallTime> started_at_;
 };
 

@@ -20,7 +20,7 @@ std::string handle_of(const std::string& queue, Receipt receipt) {
 
 std::string sequence_number(MessageId id) { return fmt::format("1{:019}", id); }
 
-/// A pattern is a name, `All`, or a prefix with `.*`.
+/// Whether a pattern matches this attribute. A pattern is a name, `All`, `*`, or `PREFIX.*`.
 bool is_requested(const std::string& name, const std::vector<std::string>& patterns) {
     return std::ranges::any_of(patterns, [&](std::string_view pattern) {
         return pattern == name || pattern == "All" || pattern == "*" ||

@@ -86,7 +86,7 @@ Redrive redrive_of(const std::string& policy) {
 }
 
 /// Validates an attribute, and returns its value as GetQueueAttributes shows it. An empty value
-/// removes the attribute.
+/// removes a policy or KmsMasterKeyId, and is an error for other attributes.
 std::string normal_value(const std::string& queue, const std::string& name, std::string value) {
     const AttributeRule& rule = rule_of(name);
     if (value == "True" || value == "False") value = value == "True" ? "true" : "false";

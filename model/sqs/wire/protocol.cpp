@@ -168,8 +168,8 @@ public:
         client.http.reset();
         client.error.reset();
         client.call = {.port = client.call.port};
-        // Free the request, so that an idle connection keeps no copy of its last message. In a
-        // test, the trial loop still needs it.
+        // Free the request, so that an idle connection keeps no copy of its last message. Under
+        // `redeliver test`, the trial loop still needs the request.
         if (!is_test_) {
             client.body = Json::object();
             client.request = {};
@@ -409,8 +409,9 @@ private:
         step.meaning = Request::Meaning::reads;
         step.reads_published = source() == queue;
         Service::Preview preview = api_.service.preview(queue, poll.command.max_messages);
-        // A poll that finds only messages to dead-letter moves them and keeps waiting. In a test it
-        // returns instead, because the trial loop must see every move as the result of a request.
+        // A poll that finds only messages to dead-letter moves them and keeps waiting. Under
+        // `redeliver test`, it returns instead, because the trial loop must see every move as the
+        // result of a request.
         if (!is_test_ && preview.received.empty() &&
             !std::exchange(preview.dead_lettered, {}).empty())
             api_.service.receive(queue, poll.command);

@@ -12,10 +12,11 @@ namespace redeliver::model::sqs::wire {
 struct Options {
     /// Queues that exist from the start, each as `NAME` or `NAME:Attribute=value,…`. Besides the
     /// attributes of SQS, you can set `maxReceiveCount` and `deadLetterQueue`. The dead-letter
-    /// queue is then created too. A name that ends in `.fifo` makes a FIFO queue. The test
+    /// queue is then created too. A name that ends in `.fifo` makes a FIFO queue. `redeliver test`
     /// publishes its messages to the first queue.
     std::vector<std::string> queues = {};
-    /// In a test, an unknown queue is created on first use, and `orders` is the default queue.
+    /// True under `redeliver test`, false under `redeliver serve`. If true, an unknown queue is
+    /// created on first use, and `orders` is the default queue.
     bool is_test = true;
     /// The most bytes that all queues may hold. Beyond it, a send is throttled.
     std::size_t max_memory = SIZE_MAX;
