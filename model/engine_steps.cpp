@@ -48,9 +48,9 @@ Subject crashing_message(const StepContext& context) {
     return is_work ? cause->subject : Subject::none;
 }
 
-/// Returns the `Cut` step of the operation that this crash interrupted. If the crash fired at a
-/// step of a message, the operation must be about that message, and otherwise about any message.
-/// Returns null if there is none. The `Cut` steps directly follow their crash in the recording.
+/// Returns the `Cut` step that records which request or work on a message this crash interrupted,
+/// or null if there is none. If the step that caused the crash is about a message, only a `Cut` for
+/// that message counts. The `Cut` steps directly follow their crash in the recording.
 const Step* cut_by_crash(const StepContext& context) {
     const Step* const cause = context.recording.find(context.step.cause);
     const bool is_at_message = cause != nullptr && is_run(cause->subject);

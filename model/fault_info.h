@@ -44,8 +44,8 @@ enum class FaultKind : std::uint16_t {
 };
 
 /// Identifies a variant: a fault with fixed parameters, such as a pause of a set length. `explore`
-/// tries the variants at every step, in the order of these numbers. Only the engine's variants are
-/// listed here. New parts take numbers from `first_of_parts` to 255.
+/// tries the variants at every step where they apply, in the order of these numbers. Only the
+/// engine's variants are listed here. New parts take numbers from `first_of_parts` to 255.
 enum class FaultVariant : std::uint16_t {
     crash,
     lose_machine,
@@ -81,7 +81,8 @@ enum class FaultVariant : std::uint16_t {
 /// up to 255, so further built-in kinds and variants start at 256.
 inline constexpr std::size_t fault_numbers = 320;
 
-/// When a fault fires: at a point of an operation, or at a given time if the optional is empty.
+/// When a fault fires: at a point of a request or of local work, such as `before_send`, or at a
+/// given time if the optional is empty.
 using Phase = std::optional<sim::Point>;
 
 inline constexpr std::array<Phase, 8> everywhere = {
@@ -93,7 +94,7 @@ inline constexpr std::array<Phase, 1> at_instants = {std::nullopt};
 inline constexpr std::array<Phase, 3> at_servers = {sim::Point::before_apply,
                                                     sim::Point::after_apply, std::nullopt};
 
-/// The timeouts of a system. Pauses are tried just under and just over each of them.
+/// The timeouts of a system. The lengths of pauses are chosen just under or just over them.
 struct Thresholds {
     sim::Duration worker_request{};  ///< The request timeout of the nodes that process messages.
     sim::Duration shortest_request{};
@@ -171,20 +172,20 @@ enum class Whom : std::uint8_t {
 
 /// How a random fault plan chooses the moment at which a fault fires.
 enum class Placement : std::uint8_t {
-    spread,         ///< Picks a random phase first and then an operation, so that no phase is rare.
-    at_step,        ///< At any point of an operation that the fault's target performs.
+    spread,         ///< Picks a `Phase` first and then an operation, so that no phase is rare.
+    at_step,        ///< During a request or local work that the fault's target performs.
     while_serving,  ///< While the fault's target serves a request.
     on_the_wire,    ///< At any request on the network.
     at_instant,
     between_nodes,  ///< At a random time, between a worker and a server, in either direction.
     rolling,        ///< At each worker in turn, as in a rolling restart.
-    never           ///< Not in random plans. Only a search or a pinned fault injects it.
+    never           ///< Not in random plans. Only `explore` or `faults.pinned` injects it.
 };
 
 /// What a variant affects. `explore` shows the variants of each victim in a separate table.
 enum class Victim : std::uint8_t { performer, connections, server, operated, handler_step };
 
-/// An operation at which a fault could be injected.
+/// A moment at which a fault could be injected: one point of a request or of local work.
 struct InjectionPoint {
     enum class What : std::uint8_t {
         request,  ///< A request that was sent.
@@ -221,10 +222,11 @@ struct VariantInfo {
     std::string_view name;     ///< The name for `--only`: `crash_server`.
     std::string_view heading;  ///< A short column heading: `crash`.
     std::string_view says;     ///< Describes what happens to the victim.
-    /// Sets the variant's fixed parameters. On entry, `lasts` is the story's `faults.longest`.
+    /// Sets the variant's fixed parameters. On entry, `lasts` is the story's `faults.longest`,
+    /// except for the pauses that must outlast the system's longest timer.
     void (*measure)(Measures&, const FaultLimits&) = nullptr;
-    /// Whether the variant can be injected at this point. If null, a fault on a server applies just
-    /// before and after the server executes a request, and any other fault applies everywhere.
+    /// If set, further limits the points at which the variant can be injected. With or without it,
+    /// a fault on a server applies only just before and just after the server executes a request.
     bool (*applies)(const InjectionPoint&) = nullptr;
     Target target = Target::by_victim;
     /// True if the variant is an admin command. `explore` tries those only if the user names them,
@@ -253,7 +255,7 @@ struct FaultInfo {
     /// If set, the target node is chosen when the fault fires, by this entry of `Part::selectors`.
     /// `leader` also matches the selectors that start with `leader:`.
     std::string_view selector = {};
-    /// The fault applies only to parts that have a standby to fail over to.
+    /// The fault applies only to brokers and stores that have a standby to fail over to.
     bool needs_standby = false;
 };
 

@@ -30,7 +30,8 @@ class Outlet {
 public:
     virtual ~Outlet() = default;
 
-    /// Returns the committed messages in the queues and topics that no client reads.
+    /// Returns the messages in the queues and topics that no client reads. RabbitMQ also includes
+    /// messages that it could not route (see `OutgoingMessage::dropped_at`).
     virtual std::vector<OutgoingMessage> outgoing() = 0;
 };
 

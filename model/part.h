@@ -30,8 +30,8 @@ struct PartInfo {
     std::span<const StepInfo> steps = {};
     std::span<const FaultInfo> faults = {};
     std::span<const ReplyInfo> replies = {};
-    /// Background operations, such as heartbeats and replica fetches. A fault fires at one of them
-    /// only if the fault names that operation.
+    /// Background operations, such as heartbeats and replica fetches. Random fault plans and
+    /// `explore` choose no injection points at these operations.
     std::span<const std::string_view> background = {};
     const OrderInfo* orders = nullptr;
     /// Whether the part's nodes implement `sim::Service::on_failover`.
@@ -42,7 +42,8 @@ struct PartInfo {
 struct Backlog {
     std::uint64_t unread = 0;
     std::uint64_t unacknowledged = 0;
-    /// When the broker will next act on a message by itself, for example to deliver a delayed one.
+    /// A time at which the broker will act on a message by itself, for example to deliver a delayed
+    /// one. It is empty if no such timer is pending.
     std::optional<sim::Instant> next_deadline = {};
 
     bool is_empty() const { return unread + unacknowledged == 0 && !next_deadline; }

@@ -18,8 +18,8 @@ namespace redeliver::model {
 
 enum class ConnectionId : std::uint64_t {};
 
-/// The limit on a client's input that the server has not processed yet. It also limits the size of
-/// one request and of one reply.
+/// The limit on a client's input that the server has not processed yet. The size limits for single
+/// requests and replies are derived from it.
 inline constexpr std::size_t max_input_bytes = std::size_t{64} << 20U;
 
 /// A client did something that ends the test. The text continues a sentence that starts with the
@@ -44,17 +44,18 @@ struct Request {
 
     Role role = Role::ordinary;
     Meaning meaning = Meaning::none;
-    /// The name of the step in tables, cases and --accept files: `XACK`, `POST /charges`.
+    /// The request's name as a step in tables, case files and --accept files: `XACK`, `POST
+    /// /charges`.
     std::string name = {};
-    /// Other names that fault plans and stored files may use for this step: its names in earlier
-    /// releases, and, for a batch, the names of the steps in the batch.
+    /// Other names that fault plans, case files and --accept files may use for this step: its names
+    /// in earlier releases, and, for a batch, the names of the steps in the batch.
     std::vector<std::string> former_names = {};
     /// What the request acts on, if `name` does not include that: the key of a Redis command.
     std::string target = {};
-    /// The parts that identify the kind of request, such as a command name or an SQL text. The
+    /// The words that identify the kind of request, such as a command name or an SQL text. The
     /// trial loop ignores numbers and ids in them.
     std::vector<std::string> shape = {};
-    /// All parts of the request that may contain the key of a message.
+    /// The strings in the request that may contain the key of a test message, such as `o-1`.
     std::vector<std::string> texts = {};
     /// The `Item::id` of each message that the request will deliver or settle, if the server knows.
     std::vector<std::string> item_ids = {};
@@ -62,7 +63,8 @@ struct Request {
     std::optional<std::chrono::milliseconds> timeout = {};
     /// How long a message must have been idle before this request claims it.
     std::optional<std::chrono::milliseconds> idle_threshold = {};
-    /// The request reads from the place where `Inbox::publish` puts messages, and will not fail.
+    /// The request reads from the stream, topic or queue to which `Inbox::publish` publishes, and
+    /// is not expected to fail.
     bool reads_published = false;
     /// The request makes the worker a consumer, or a member of a consumer group.
     bool joins_group = false;
@@ -70,7 +72,8 @@ struct Request {
     bool produces = false;
     /// The request belongs to the same transaction as the connection's previous request.
     bool continues_transaction = false;
-    /// The request runs a script, so it may touch data that it does not name.
+    /// The request runs a server-side script, such as Redis's EVAL, so it may touch data that it
+    /// does not name.
     bool is_script = false;
     /// The client does not wait for a reply, so delaying the request does not block the client.
     bool is_unanswered = false;
@@ -89,7 +92,7 @@ struct Request {
 
 struct Response {
     std::string bytes = {};
-    /// The parts of the reply that may contain the key of a message.
+    /// The strings in the reply that may contain the key of a test message, such as `o-1`.
     std::vector<std::string> texts = {};
     /// Used to compare replies: it is equal for two replies with the same meaning, even if their
     /// framing or date differs.
@@ -107,17 +110,18 @@ struct Item {
     enum class State : std::uint8_t { untracked, unread, delivered, settled };
 
     std::string text = {};
-    /// In a place of kind `map`, the value of the field that `text` names. In a place of kind
-    /// `calls`, the part of the call that is compared.
+    /// In a hash (`Place::Kind::map`), the value of the field that `text` names. For a recorded
+    /// call (`Place::Kind::calls`), the data by which calls are compared.
     std::string value = {};
     /// An id that is unique in the server. Empty if the server gives the item no id.
     std::string id = {};
-    /// The id as clients write it. Items of different places may share it.
+    /// The id as clients write it. Items of different streams or topics may share it.
     std::string short_id = {};
     State state = State::untracked;
     std::string consumer = {};
     std::uint32_t deliveries = 0;
-    /// For a call, its position among the calls of all places, so that they can be sorted.
+    /// For an HTTP call or a mail, its position among all that the server has recorded, so that
+    /// they can be sorted.
     std::uint64_t sequence = 0;
 };
 
@@ -147,7 +151,7 @@ struct Place {
     bool is_internal = false;
 };
 
-/// Returns a table for each place. All places that hold a single value share one table.
+/// Returns a report table for each `Place`. All keys that hold a single value share one table.
 std::vector<Table> tables_of_places(const std::vector<Place>& places);
 
 /// Joins words into one line of limited length, for `Request::line` and `Response::line`. A word

@@ -52,11 +52,12 @@ struct Recording {
             poll      ///< The step is a query that is not about a particular message.
         } access = Access::none;
         std::string table = {};
-        /// The messages whose rows a poll has returned.
+        /// For `Access::poll`, the messages whose rows the query has returned.
         std::vector<sim::Subject> found = {};
     };
     std::map<sim::StepNumber, Remark> remarks = {};
-    /// The steps that the check of a promise has counted: all steps of `kinds`, plus `steps`.
+    /// The steps that the check of a promise has counted: every step whose kind is in `kinds`, plus
+    /// those listed in `steps`.
     struct Counted {
         sim::KindMask kinds = {};
         std::set<sim::StepNumber> steps = {};
@@ -71,8 +72,8 @@ struct Recording {
 
     /// One execution of a handler's step that can fail.
     struct Execution {
-        std::string operation;  ///< The name by which a pinned fault refers to the step.
-        std::string request;    ///< The operation that the step performs.
+        std::string operation;  ///< The name by which `faults.pinned` refers to the step.
+        std::string request;    ///< The request that the step sends.
         sim::Subject message = sim::Subject::none;
         std::uint32_t occurrence = 0;
         sim::NodeId node = sim::NodeId::none;
@@ -113,8 +114,8 @@ struct Recording {
     const PartInfo* part(sim::NodeId node) const;
     /// The first node with this role, or none.
     sim::NodeId first(Role wanted) const;
-    /// Returns the message that a subject belongs to. A message can have several ids: `run-6` and
-    /// `run-6b` give the same result.
+    /// Maps any id of a message to its first id, and returns other subjects (such as nodes)
+    /// unchanged. For example, `run-6` and `run-6b` give the same result.
     sim::Subject message_of(sim::Subject subject) const;
     /// The step with this number; null for `no_step` and for steps that were not kept.
     const sim::Step* find(sim::StepNumber number) const;

@@ -53,16 +53,17 @@ struct ConsumerGroups {
     /// Maps each group that subscribes to the topic of the test's messages to whether it has
     /// members.
     std::map<std::string, bool> subscribers = {};
-    /// The shortest session timeout among all members.
+    /// The shortest session timeout that any member has asked for so far, and at most 45 s.
     std::chrono::milliseconds session_timeout{0};
-    /// The longest time that any member may spend on one batch.
+    /// The longest time for processing one batch (max.poll.interval.ms) that any member has asked
+    /// for so far.
     std::chrono::milliseconds poll_interval{0};
 };
 
 /// The messages that a server still has to deliver, or that wait for an acknowledgement.
 struct ServerBacklog {
-    /// The backlog consists of the items in these places whose state is `unread` or `delivered`.
-    /// The span is valid until the next call to the server.
+    /// The backlog consists of the items in these queues, topics or keys whose state is `unread` or
+    /// `delivered`. The span is valid until the next call to the server.
     std::span<const Place> places = {};
     std::optional<ConsumerGroups> groups = {};
 };
@@ -100,7 +101,8 @@ enum class TlsStart : std::uint8_t {
     smtp
 };
 
-/// The interface of a broker for publishing test messages to the places that workers read.
+/// The interface of a broker for publishing test messages to the streams, topics or queues that
+/// workers read.
 class Inbox {
 public:
     virtual ~Inbox() = default;
@@ -120,12 +122,14 @@ public:
     virtual std::vector<std::string> worker_notes() const { return {}; }
     /// All streams, topics or queues in which the workers wait for messages.
     virtual std::vector<std::string> inputs() const = 0;
-    /// Publishes a message, and returns the item that holds it. If `DeliveryStyle::has_bodies` is
-    /// set, the first field is `@key`. `input` is one of `inputs()`, or empty for the default
-    /// place.
+    /// Publishes a message, and returns its entry in the stream, topic or queue. `input` is one of
+    /// `inputs()`, or empty for the default one. If `DeliveryStyle::has_bodies` is set, the first
+    /// field has the name "@key" and holds the message's key: Kafka's record key, or the message
+    /// group in an SQS FIFO queue. RabbitMQ ignores it.
     virtual Item publish(const MessageFields& fields, const std::string& input) = 0;
-    /// From the next `reset` on, the server gives no message an id below this number. Workers may
-    /// deduplicate by id, and their database still holds the ids of earlier messages.
+    /// Asks the server to start its message ids at this number after the next `reset`. Workers may
+    /// deduplicate by id, and their database still holds the ids of earlier messages. Only Kafka
+    /// implements this, for its offsets.
     virtual void start_ids_at(std::uint64_t /*number*/) {}
 };
 
@@ -153,8 +157,8 @@ public:
     /// The default ports of this kind of server, which clients use with development settings. The
     /// services of an application under test can also reach the server at these ports.
     virtual std::vector<std::uint16_t> usual_ports() const { return {}; }
-    /// True if the server forwards requests to the services of an application. `open` then gets the
-    /// number of a route instead of a port.
+    /// True if the server forwards requests to the services of an application. Instead of a port,
+    /// `open` then gets a number that identifies the service and the port to forward to.
     virtual bool leads_to_service() const { return false; }
 
     virtual TlsStart tls_start(std::uint16_t /*port*/) const { return TlsStart::by_client; }
@@ -184,7 +188,7 @@ public:
     virtual void close(ConnectionId connection) = 0;
     /// Leaves the connection half-open: the client is gone, but the server does not notice. Input
     /// that was fed and not yet executed is discarded. The server keeps what the connection holds
-    /// until its own timeout ends.
+    /// until its own timeout ends. The default implementation just closes the connection.
     virtual void abandon(ConnectionId connection) { close(connection); }
     /// Describes input on this open connection that the server could not parse and may have missed,
     /// such as `a malformed request (bad method)`. A test with such a connection cannot pass.
@@ -211,28 +215,33 @@ public:
     virtual void inject(std::string_view /*fault*/, ConnectionId /*connection*/) {}
     /// Ends a lasting fault that `inject` has started.
     virtual void heal(std::string_view /*fault*/) {}
-    /// Makes the server time out the process with this port, as if it had been silent for too long.
+    /// Makes the server time out the process with this port, as if it had missed its heartbeats. A
+    /// server without heartbeats does nothing.
     virtual void time_out_client(std::uint16_t /*port*/) {}
 
     // Access to the server's data.
 
-    /// Returns all data of the server. The result is valid until the next call of any member.
+    /// Returns the data that the trial loop inspects, with one `Place` for each key, queue, topic
+    /// or HTTP endpoint. The result is valid until the next call of any member.
     virtual const std::vector<Place>& places() = 0;
     virtual ServerBacklog backlog() { return {places()}; }
     /// The server's data as tables for reports. Times count from the last `next_trial`.
     virtual std::vector<Table> tables() { return tables_of_places(places()); }
     /// Prepares the next trial. Connections stay open.
     virtual void next_trial() {}
-    /// Gives the server the key of a message of this trial, so that it can recognize the message.
+    /// Gives the server the key of a message of this trial, such as `o-1`, so that it can recognize
+    /// requests about that message.
     virtual void expect(const std::string& /*key*/) {}
-    /// Removes the messages in these places, without disturbing the clients that read from them.
+    /// Removes the messages in these queues or keys, without disturbing the clients that read from
+    /// them. Kafka does not implement this.
     virtual void clear(const std::vector<Place>& /*places*/) {}
-    /// Removes all data, as a restart without persistence does. No client is connected.
+    /// Makes a broker lose its data, as a restart without persistence does. No client is connected.
     virtual void reset() {}
-    /// Saves the data that exists after an application's start-up, for `restore_start_state`.
+    /// Called after an application's start-up, to save what `restore_start_state` will need.
     virtual void keep_start_state() {}
-    /// Restores the data that `keep_start_state` has saved, while clients stay connected. Returns
-    /// false if the server cannot do that.
+    /// Makes the server look to an application as it did after start-up, while clients stay
+    /// connected. For example, a real Redis restores its keys, and RabbitMQ empties its work
+    /// queues. Returns false if the server cannot do that.
     virtual bool restore_start_state() { return true; }
     /// Saves the current data, so that `roll_back` can restore it.
     virtual void checkpoint() {}
@@ -246,8 +255,8 @@ public:
     virtual TimeLimits time_limits() { return {}; }
     /// False if the server ignores `set_time` and follows the machine's clock.
     virtual bool has_own_clock() { return true; }
-    /// For a server without its own clock: true if its date follows the workers' clock, which skips
-    /// ahead, although its work takes real time.
+    /// For a server without its own clock: true if its time of day, such as PostgreSQL's `now()`,
+    /// skips ahead with the workers' clock. The server's work still takes real time.
     virtual bool has_skipped_time_of_day() const { return false; }
     /// Sets the server's clock, which does not advance by itself.
     virtual void set_time(sim::WallTime /*now*/) {}

@@ -23,7 +23,7 @@ enum class Mark : std::uint8_t {
     restart,
     pause,
     resume,
-    lost,       ///< A message was lost, or a client did not get its reply.
+    lost,       ///< A message or a reply was lost, or a request or work failed.
     partition,  ///< A network partition, a connection reset or a slow node.
     heal,
     claim,      ///< A pending message changed its owner.
@@ -36,8 +36,8 @@ enum class Mark : std::uint8_t {
 
 /// When a timeline shows a kind of step by default.
 enum class Interest : std::uint8_t {
-    none,         ///< Never shown, like successful requests and replies.
-    of_messages,  ///< Shown only if the step is about a message, and not about a poll.
+    none,         ///< Hidden, like successful requests and replies.
+    of_messages,  ///< Shown only if the step is about a particular message.
     always
 };
 
@@ -48,7 +48,7 @@ enum class Meaning : std::uint8_t {
     accepted,  ///< The system has promised to process the message, but not published it yet.
     published,
     delivered,
-    settled,  ///< An acknowledgement or a commit: the message will not be delivered again.
+    settled,  ///< The message was acknowledged, committed or moved out of its queue.
     dead_lettered,
     dropped  ///< The broker has discarded the message before it was settled.
 };
@@ -118,8 +118,8 @@ struct StepInfo {
     std::string (*sentence)(const StepContext&) = nullptr;
     Mark mark = Mark::none;
     Interest interest = Interest::always;
-    /// How important the step is for explaining a later violation, from 0 to 100. An explanation
-    /// leaves out steps under 50, unless the promise's check has counted them.
+    /// How important the step is for explaining a later violation, from 0 to 100. Explanations
+    /// leave out most steps under 50. reports/steps/why.cpp has the exact rules.
     std::uint32_t weight = 50;
     Meaning meaning = Meaning::none;
     /// Returns the server on which the step happens. Set it if the step's actor is a client.
@@ -130,8 +130,8 @@ struct StepInfo {
     sim::Name (*place)(const sim::Step&) = nullptr;
 };
 
-/// Describes the replies to one operation, so that reports can show them. Without it, they are the
-/// engine's generic step `Arrived`, which is hidden by default.
+/// Describes the replies to one kind of request, such as `XACK`, so that reports can show them.
+/// Without it, they are the engine's generic step `Arrived`, which is hidden by default.
 struct ReplyInfo {
     std::string_view operation;
     StepInfo info;

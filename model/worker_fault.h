@@ -63,8 +63,9 @@ public:
     /// Delays the request until a timer, such as auto-commit, has had the chance to commit the
     /// request's message. Then kills the worker.
     virtual void hold_request_and_kill() = 0;
-    /// Withholds the reply until the program gives up on the request or retries it, at most for
-    /// `TimeLimits::horizon`. Then calls `Server::heal`.
+    /// Withholds the reply until the program gives up on the request or retries it, or until a time
+    /// limit ends. The limit is `TimeLimits::horizon`, or a shorter one if the workers run in real
+    /// time, for example.
     virtual void hold_reply() = 0;
     /// Drops all traffic on the worker's connections to the server, without closing them. If the
     /// fault fires while the workers are idle, it affects all workers.
@@ -74,16 +75,16 @@ public:
     /// Gives the next trial new worker processes, because the current ones may notice the fault
     /// late.
     virtual void replace_workers_afterwards() = 0;
-    /// Delays the request while a second `--request` command runs concurrently.
+    /// Delays the request while a second copy of the user's `--request` command runs concurrently.
     virtual void overlap() = 0;
     /// Kills the worker, and also the next worker that reaches the same step.
     virtual void kill_twice() = 0;
     /// Kills only the process that sent the request, which may be a child of the worker (SIGKILL).
     virtual void kill_sender() = 0;
-    /// Delays the request until a lease would have expired. The worker's other threads keep
-    /// running.
+    /// Delays the request until shortly after the same step is attempted again, or for about half
+    /// of `TimeLimits::horizon`. The worker's other threads, such as its heartbeat, keep running.
     virtual void slow_down() = 0;
-    /// Makes this step fail every time that it is attempted.
+    /// Makes this request fail now and at each retry, up to 100 times.
     virtual void fail_always() = 0;
     /// Simulates a deployment: starts a new replica while the request is delayed. The old worker
     /// then gets SIGTERM and is not restarted.
@@ -99,7 +100,8 @@ public:
 };
 
 struct WorkerFault {
-    /// The injection points of a fault: the steps at which it can be injected.
+    /// The injection points of a fault: the steps (requests of a worker) at which it can be
+    /// injected.
     enum class Site : std::uint8_t {
         any_step,
         /// Requests that list this fault in `Request::faults`.
@@ -110,14 +112,15 @@ struct WorkerFault {
         consumer_work,
         /// A request to a server that carries no messages, such as a service or a database.
         call,
-        /// `campaign/job_plans.h` chooses the steps, by their role in a request or a job.
+        /// The tester chooses the steps by their role in a user's request or in a background job
+        /// (see tester/campaign/job_plans.h).
         by_role,
         /// No step. The fault is planned only for moments without a request, such as idle time.
         none
     };
-    /// Some requests turn out to be steps only after they were executed, from their result. This
-    /// says whether the fault can still fire then: always, only if the server can undo the request,
-    /// or never.
+    /// For some requests, only the result shows that they concern a message, so they are already
+    /// executed when they become steps. This says whether the fault can still fire then: always,
+    /// only if the server can undo the request, or never.
     enum class IfExecuted : std::uint8_t { fires, needs_undo, too_late };
     /// What the fault requires of the server: nothing, that it is a broker (`messages`), or that it
     /// is a broker from which the workers consume (`consumers`).
@@ -145,10 +148,11 @@ struct WorkerFault {
     /// Whether the fault is tried without `--with`. Set it if a correct worker with an ordinary
     /// configuration survives the fault.
     bool is_default = true;
-    /// The generation of faults that introduced this one. A stored file keeps to the faults that
-    /// existed when it was written. Commit 41af4f6 had generation 1, afdbe1a had 2, 6a69ffc9 had 3,
-    /// and 4b986740 had 4. The Kafka, RabbitMQ and SQS faults of afdbe1a count as generation 1,
-    /// because no older file could name those brokers.
+    /// The generation of faults that introduced this one. The version of an --accept file implies a
+    /// generation, and a test with that file skips newer faults unless the user names them. Commit
+    /// 41af4f6 had generation 1, afdbe1a had 2, 6a69ffc9 had 3, and 4b986740 had 4. The Kafka,
+    /// RabbitMQ and SQS faults of afdbe1a count as generation 1, because no older file could name
+    /// those brokers.
     int generation = 1;
 };
 

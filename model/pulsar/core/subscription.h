@@ -51,7 +51,8 @@ public:
 
     SubscriptionType type() const { return type_; }
     const Messages& messages() const { return messages_; }
-    /// The count lives only in the broker's memory. Only a consumer's redelivery request raises it.
+    /// Returns how often consumers have asked for this message again. The count lives only in the
+    /// broker's memory, and only shared and key-shared subscriptions have it.
     std::uint32_t redelivery_count(MessageNumber number) const;
 
     void add(StoredMessage message, sim::WallTime now, sim::WallTime deliver_at);

@@ -14,7 +14,7 @@ namespace redeliver::model::pulsar {
 
 const PartInfo& pulsar_part();
 
-/// The broker closes the connection of a consumer that has been silent for so long.
+/// The broker closes the connection of a consumer that has been silent for this long.
 inline constexpr sim::Duration keep_alive_timeout = std::chrono::seconds{60};
 
 /// A subscription that exists from the start. Topics need no declaration.

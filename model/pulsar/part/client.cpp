@@ -76,7 +76,8 @@ struct Consumer::State : std::enable_shared_from_this<State> {
     /// The messages that the application holds, each with the number of its timer, or 0.
     std::map<MessageNumber, std::uint64_t> held;
     std::uint64_t timers = 0;
-    // The application and the fetcher thread wake each other. Each is set only while it waits.
+    // The application and the fetcher thread wake each other. Each pointer is set only while its
+    // process waits.
     sim::Process* application = nullptr;
     sim::Process* fetcher = nullptr;
 };
@@ -169,7 +170,8 @@ void Consumer::State::redeliver_after(sim::Duration delay, const Received& messa
     const std::uint64_t timer = held[message.tag] = ++timers;
     calling_process().spawn(
         [state = shared_from_this(), delay, message, why, timer](sim::Process& self) {
-            // The timer need not keep the trial running: its unacknowledged message already does.
+            // A background process does not keep the trial running. The unacknowledged message
+            // does.
             self.set_background(true);
             self.sleep_for(delay);
             const auto found = state->held.find(message.tag);

@@ -45,8 +45,8 @@ struct ConsumerOptions {
     sim::Duration ack_timeout = {};
     sim::Duration negative_ack_delay = std::chrono::minutes{1};
     /// A message with this redelivery count is not redelivered again: the client publishes it to
-    /// `TOPIC-SUBSCRIPTION-DLQ` and acknowledges it. 0 means no limit. Exclusive and failover
-    /// subscriptions count nothing, so they never reach it.
+    /// the dead-letter topic and acknowledges it. 0 means no limit. Exclusive and failover
+    /// subscriptions do not count redeliveries, so they never reach the limit.
     std::uint32_t max_redeliver_count = 0;
     /// deadLetterTopic. If empty, dead letters go to `TOPIC-SUBSCRIPTION-DLQ`.
     std::string dead_letter_topic = {};

@@ -18,7 +18,7 @@ namespace redeliver::model::queue {
 using MessageNumber = std::uint64_t;
 
 struct Lease {
-    /// The broker's own number for the channel or the receipt that holds the message.
+    /// The broker's own number for the channel, consumer or receipt that holds the message.
     std::uint64_t holder = 0;
     /// When the lease expires. Without a value, it lasts until its holder ends it.
     std::optional<sim::WallTime> ends = {};

@@ -19,7 +19,8 @@ struct Received {
     std::string body = {};
     /// Names the message in an acknowledgement: a delivery tag, or a part of a receipt handle.
     std::uint64_t tag = 0;
-    /// How often the message has been delivered, including this delivery.
+    /// The broker's count of the message's deliveries, including this one. Pulsar counts only the
+    /// redeliveries that a consumer has asked for.
     std::uint32_t deliveries = 0;
 };
 
@@ -39,8 +40,8 @@ struct Caller {
 struct Request {
     /// Runs on the server. It must not refer to the client's stack, which a crash destroys.
     std::function<Reply(const Caller&)> execute = {};
-    /// The timeout of a long poll. For this long, the server runs `execute` again instead of
-    /// sending a successful reply without messages.
+    /// The timeout of a long poll. Until it ends, the server does not send a successful reply
+    /// without messages. It runs `execute` again after each change instead.
     sim::Duration wait = {};
 };
 

@@ -23,10 +23,10 @@ enum class Happening : std::uint8_t {
     late_acknowledgement,
     /// A dead-lettered message has left its original queue.
     moved,
-    disconnected,  ///< The step's subject is the client, not a message.
+    disconnected,  ///< The step is about a client, not about a message.
     // Only Pulsar records the remaining kinds.
-    subscribed,       ///< The step's subject is the client, not a message.
-    consumer_closed,  ///< The step's subject is the client, not a message.
+    subscribed,       ///< The step is about a client, not about a message.
+    consumer_closed,  ///< The step is about a client, not about a message.
     dispatched,       ///< Like `delivered`, but `deliveries` holds the redelivery count.
     nacked,
     count_forgotten

@@ -10,7 +10,8 @@
 
 namespace redeliver::model::rabbitmq {
 
-/// In a pattern, `*` stands for one word and `#` for any number of words.
+/// Whether a topic exchange's binding pattern matches the routing key. In a pattern, `*` stands for
+/// one word and `#` for any number of words.
 bool matches_topic(std::string_view pattern, std::string_view routing_key);
 
 /// The exchanges and their bindings. It starts with amq.direct, amq.fanout and amq.topic.
@@ -22,7 +23,8 @@ public:
     /// Returns the exchange's settings. Throws a Refusal if there is no such exchange.
     const ExchangeSettings& at(const std::string& name) const;
     void declare(const std::string& name, const ExchangeSettings& settings);
-    /// Replaces an exchange's settings, for example those that a test had to guess.
+    /// Replaces an exchange's settings, for example those that `redeliver test` had to guess
+    /// because a client used the exchange without declaring it.
     void change(const std::string& name, const ExchangeSettings& to) {
         all_.at(name).settings = to;
     }

@@ -82,7 +82,8 @@ public:
     /// connection.
     const Queue& queue_for(const std::string& name, OwnerId connection) const;
     void declare_queue(const std::string& name, const QueueSettings& settings);
-    /// Replaces a queue's settings, for a test that had to guess them before any declaration.
+    /// Replaces a queue's settings. Use it when a client declares a queue that was created earlier
+    /// with guessed settings.
     void change_queue(const std::string& name, const QueueSettings& settings);
     void bind(const std::string& exchange, const std::string& queue, const std::string& key);
     /// `delete_queue` and `purge` return the number of ready messages that they removed.
@@ -129,13 +130,13 @@ public:
     /// Expires messages and applies the consumer timeout. An earlier time changes nothing.
     void advance(sim::WallTime now);
     std::optional<sim::WallTime> next_deadline() const;
-    /// Simulates a broker restart, which closes all channels. Durable exchanges and queues survive
-    /// with their bindings. Classic queues keep their persistent messages, and quorum queues keep
-    /// all.
+    /// Simulates a broker restart, which closes all channels. Durable exchanges and durable queues
+    /// survive with their bindings, except for exclusive queues and auto-delete queues that had a
+    /// consumer. Classic queues keep their persistent messages, and quorum queues keep all.
     void restart();
 
-    /// Empties a queue for a test, including its unacknowledged messages. A later ack or nack for
-    /// one of them does nothing.
+    /// Empties a queue, including its unacknowledged messages. A later ack or nack for one of them
+    /// does nothing.
     void forget_messages(const std::string& name);
 
     /// Events and notices accumulate until they are taken, so call both functions regularly.
@@ -166,7 +167,8 @@ private:
     /// Returns false if the queue is full and refuses the message.
     bool enqueue(Queue& queue, const Message& message);
     void dead_letter(Queue& queue, queue::MessageNumber number, DeathReason reason);
-    /// Dead-letters from the heads of all queues what has expired or exceeds the maximum length.
+    /// Dead-letters or drops the messages at the head of each queue that have expired, or that make
+    /// the queue exceed its maximum length.
     void trim_heads();
     void expire_heads(Queue& queue);
     void drop_excess(Queue& queue);

@@ -44,7 +44,7 @@ enum class Code : std::uint16_t {
 std::string_view name_of(Code code);
 
 /// An AMQP error. RabbitMQ closes the channel for it, or the whole connection if the code is 500 or
-/// higher. Throwing it leaves the `Node` unchanged, so the caller must do the closing.
+/// higher. The `Node` closes nothing when it throws one, so the caller must do the closing.
 struct Refusal : std::runtime_error {
     Refusal(Code why, const std::string& text) : std::runtime_error(text), code(why) {}
     Code code;

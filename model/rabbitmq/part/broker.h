@@ -17,7 +17,7 @@ using queue::Received;
 
 const PartInfo& rabbitmq_part();
 
-/// The broker closes a connection that has been silent for so long.
+/// The broker closes a connection that has been silent for this long.
 inline constexpr sim::Duration heartbeat_timeout = std::chrono::seconds{60};
 
 /// The exchanges, queues and bindings that exist from the start, as in RabbitMQ's definitions file.

@@ -3,8 +3,8 @@
 #include "model/rabbitmq/core/types.h"
 #include "model/rabbitmq/wire/codec.h"
 
-/// Converts the arguments of a declaration or a policy into the node's settings. These functions
-/// throw a Refusal for an invalid value.
+/// Converts the arguments of a declaration or a policy into the node's settings. All functions
+/// except `flag_argument` throw a Refusal for an invalid value.
 namespace redeliver::model::rabbitmq::wire {
 
 /// The longest allowed TTL: ten years, as in RabbitMQ.

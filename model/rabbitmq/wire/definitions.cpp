@@ -10,7 +10,8 @@ namespace {
 
 using Object = IgnoredSettings::Object;
 
-/// Returns the members of an object (`F`) or the elements of an array (`A`). A null field has none.
+/// Returns the members of an object (`F`) or the elements of an array (`A`). Returns an empty table
+/// for a null pointer.
 FieldTable inside(const Field* field, char type) {
     if (field == nullptr) return {};
     if (field->type != type)

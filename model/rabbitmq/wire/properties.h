@@ -41,7 +41,7 @@ struct Properties {
 Message published_message(const std::string& exchange, const std::string& routing_key,
                           Properties properties, const std::string& body);
 
-/// The message that the fields of `--message` describe.
+/// Builds the message for `queue` from the fields of the `--message` option.
 Message message_of_fields(const MessageFields& fields, const std::string& queue);
 
 /// Returns the encoded properties of a delivery, including the headers that RabbitMQ adds.

@@ -9,7 +9,7 @@
 namespace redeliver::model::rabbitmq::wire {
 
 struct Options {
-    /// Queues that exist from the start. A test publishes its messages to the first one.
+    /// Queues that exist from the start. `redeliver test` publishes its messages to the first one.
     std::vector<std::string> queues = {};
     /// The text of RabbitMQ's definitions file, or empty.
     std::string definitions = {};
@@ -20,11 +20,13 @@ struct Options {
     bool has_tested_clients = false;
     /// The clients publish all messages themselves, and redeliver publishes none.
     bool has_own_publishers = false;
-    /// In a test, deliveries are requests that the trial loop executes, and an unknown queue is
-    /// created on first use. Otherwise, consumers take turns and an unknown queue is an error.
+    /// True under `redeliver test`: the trial loop decides when a worker gets a message, and an
+    /// undeclared queue is created on first use, unless `definitions` lists queues. False under
+    /// `redeliver serve`: consumers take turns, and no queue is created without a declaration.
     bool is_test = true;
     /// The most bytes that all queues together may hold. Beyond this limit, publishers are blocked.
-    /// A test closes their connections instead, because it would otherwise wait forever.
+    /// Under `redeliver test`, their connections are closed instead, because the test would
+    /// otherwise wait forever.
     std::size_t max_memory = std::size_t{512} << 20U;
 };
 

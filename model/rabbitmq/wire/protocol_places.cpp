@@ -40,8 +40,8 @@ std::optional<std::string> RabbitmqProtocol::source() const {
     return {};
 }
 
-/// Whether the test publishes to this queue. Until a source is known, any suitable queue counts,
-/// because the first one that a worker reads becomes the source.
+/// Whether `redeliver test` publishes its messages to this queue. Until that queue is known, any
+/// suitable queue counts, because the first one that a worker reads is chosen.
 bool RabbitmqProtocol::is_source(const std::string& queue) const {
     const auto known = source();
     return known ? *known == queue : suits_as_source(queue);

@@ -5,9 +5,9 @@
 
 namespace redeliver::model::rabbitmq::wire {
 
-/// Adapts the RabbitMQ server to the trial loop's interface. In a test, each delivery is presented
-/// as a request, although the client never sent one. The loop thus decides when it happens and to
-/// whom.
+/// Adapts the RabbitMQ server to the trial loop's interface. Under `redeliver test`, each delivery
+/// from a work queue (see `WorkQueues`) is presented as a request, although the client never sent
+/// one. The loop thus decides when it happens and to whom.
 class RabbitmqProtocol final : public model::Server, public Inbox, public Outlet {
 public:
     explicit RabbitmqProtocol(const Options& options) : options_(options), server_(options) {}
@@ -80,7 +80,7 @@ private:
     void describe_get(const std::string& name, Request& request) const;
     /// Returns the client's pending delivery as a request, and sets `client.offered`. Without a
     /// deliverable message, returns a waiting request, or nullopt if no consumer reads a work
-    /// queue.
+    /// queue. Under `redeliver serve`, it always returns nullopt.
     std::optional<Request> describe_push(Client& client) const;
     void keep_if_unrouted(const Connection& connection, const Command& publish);
     void strike(std::string_view fault, const Client& client);
@@ -95,7 +95,8 @@ private:
     wire::Server server_;
     std::map<ConnectionId, Client> clients_;
     std::vector<Connection*> abandoned_;
-    /// Grows with every change to the server, so that outdated `Client::request`s are rebuilt.
+    /// Grows with every change to the server, so that each `Client::request` is rebuilt after a
+    /// change.
     std::uint64_t version_ = 0;
     std::uint64_t last_identity_ = 0;
     std::string library_;

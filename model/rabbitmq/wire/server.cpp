@@ -197,8 +197,9 @@ void Server::on_connection(Connection& connection, const Command& command) {
             connection.understands_cancel = flag_argument(capabilities, "consumer_cancel_notify");
             connection.understands_blocked = flag_argument(capabilities, "connection.blocked");
         }
-        // Propose a heartbeat timeout of 60 s. If the test is about another broker, propose 0
-        // (none), because that test skips time without regard to RabbitMQ's heartbeats.
+        // Propose a heartbeat timeout of 60 s. If `redeliver test` is testing another broker's
+        // clients, propose 0 (none), because it then skips time without regard to RabbitMQ's
+        // heartbeats.
         return connection.send(0, Method::connection_tune,
                                Writer()
                                    .number(max_channel, 2)

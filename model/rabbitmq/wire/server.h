@@ -22,8 +22,8 @@ struct Channel {
     /// consumer.
     std::string reply_queue = {};
     std::map<std::string, ConsumerId> consumers = {};
-    /// In a test, maps recent delivery tags to their queue and message, even after they are
-    /// settled.
+    /// Under `redeliver test`, maps the tags of recent deliveries from work queues to their queue
+    /// and message, even after they are settled.
     std::map<DeliveryTag, std::pair<std::string, MessageId>> delivered = {};
 };
 
@@ -78,12 +78,14 @@ public:
 
     Connection& open(std::uint16_t port);
     void close(Connection& connection);
-    /// Executes a command. In a test, throws ProtocolViolation if it is malformed or unsupported.
+    /// Executes a command. Under `redeliver test`, throws ProtocolViolation if it is malformed or
+    /// unsupported.
     void execute(Connection& connection, const Command& command);
     /// Delivers one message to the consumer. Returns false if none is deliverable.
     bool deliver(ConsumerId consumer);
     /// Simulates RabbitMQ's memory alarm. Returns true if the command is a basic.publish that must
     /// wait until consumers have freed memory. Notifies the client when the wait starts and ends.
+    /// Under `redeliver test`, it always returns false.
     bool blocks(Connection& connection, const Command& command);
     /// Blocks or unblocks publishing, and notifies a client that supports connection.blocked.
     void set_blocked(Connection& connection, bool is_blocked) const;
@@ -97,8 +99,9 @@ public:
     sim::Duration clock_ahead{};
     void advance(sim::WallTime now);
     std::optional<sim::WallTime> next_heartbeat() const;
-    /// The clock for heartbeats. A test stops the broker's clock while workers are busy, so
-    /// heartbeats then follow a separate clock, which `pass_client_time` advances.
+    /// The clock for heartbeats. `redeliver test` stops the broker's clock while workers are busy.
+    /// So if RabbitMQ's clients are under test, heartbeats follow a separate clock, which
+    /// `pass_client_time` advances.
     sim::WallTime heartbeat_time() const { return has_client_time() ? client_time_ : node_.now(); }
     /// Advances the clients' clock. Returns the ports of the connections that were dropped for
     /// missed heartbeats.
@@ -140,8 +143,8 @@ private:
     void declare_queue(Connection& connection, Channel& channel, const Command& command);
     void bind(Connection& connection, const Channel& channel, const Command& command);
     void delete_queue(Connection& connection, const Channel& channel, const Command& command);
-    /// Returns the queue that `command.texts[0]` names. In a test, an unknown queue may be created
-    /// first (see `assume_queue`).
+    /// Returns the queue that `command.texts[0]` names. Under `redeliver test`, an unknown queue
+    /// may be created first (see `assume_queue`).
     const Queue& named_queue(const Connection& connection, const Channel& channel,
                              const Command& command);
     const Queue& open_reply_queue(const Connection& connection, Channel& channel, bool is_auto_ack);

@@ -21,8 +21,8 @@ void Server::guess_queue(const std::string& name) {
     guessed_queues_.insert(name);
 }
 
-// In a test, creates a queue that a worker uses without declaring it. In production, another
-// program has often declared it. If a definitions file lists the queues, none is created.
+// Under `redeliver test`, creates a queue that a worker uses without declaring it. In production,
+// another program has often declared it. If a definitions file lists the queues, none is created.
 void Server::assume_queue(const std::string& name) {
     if (!options_.is_test || definitions_.has_queues() || node_.queues().contains(name) ||
         name.empty() || name.starts_with("amq.") || node_.queues().size() >= max_queues)

@@ -13,10 +13,12 @@ namespace redeliver::model::rabbitmq::wire {
 /// Whether the queue is exclusive or auto-delete.
 bool is_temporary(const Queue& queue);
 
-/// Decides which queues are work queues: those that carry the messages of a test.
+/// Decides which queues are work queues: those that carry the messages that `redeliver test`
+/// follows.
 ///
 /// Exclusive and auto-delete queues usually carry a library's own traffic, such as replies. They
-/// count as work queues only if the workers read no other queue.
+/// can become work queues if the workers read no other kind of queue (see `pass_time`), or through
+/// `counts_generated`.
 class WorkQueues {
 public:
     /// The exchange and the routing key with which a message reaches a temporary queue.
@@ -31,8 +33,8 @@ public:
 
     void note_binding(const Queue& queue, const std::string& exchange, const std::string& key);
     void note_read(const Queue& queue);
-    /// Notes that time has passed. If the workers have read only temporary queues for 5 s, those
-    /// become the work queues.
+    /// Notes that time has passed. If the workers have read only temporary queues for 5 s, one of
+    /// those becomes a work queue, along with the others that are bound to the same exchange.
     void pass_time(sim::Duration time, const Node& node);
     /// Forgets the queues seen so far, because the workers restart and will declare new ones.
     void reset();
@@ -41,8 +43,8 @@ public:
     /// Whether a temporary queue has ever had a binding that matches this exchange and key. The
     /// queue may have been deleted with its client since.
     bool had_listener(const std::string& exchange, ExchangeType type, const std::string& key) const;
-    /// Returns a stable name for the queue. A temporary work queue is named after its exchange,
-    /// because its own name changes.
+    /// Returns a stable name for the queue. A temporary work queue with a binding is named after
+    /// its exchange, because its own name changes.
     std::string name_of(const std::string& queue) const;
     /// The work queues that clients have read, as `name_of` names them, in order of the first read.
     const std::vector<std::string>& read() const { return read_; }

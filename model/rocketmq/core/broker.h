@@ -86,8 +86,8 @@ public:
     /// Whether consumers must wait for a stalled disk. With synchronous flush, they see only
     /// messages that are on disk.
     bool is_stalled() const { return options_.flush == Flush::sync && next_flush_; }
-    /// Commits or rolls back a half message. The broker ignores earlier results, so every commit
-    /// queues a copy, even after another commit, a rollback or parking.
+    /// Commits or rolls back a half message. Every commit queues a copy for consumers, even if the
+    /// message was already committed or rolled back, or the broker had given up checking it.
     ///
     /// `check` is the number of the transaction check that this call answers, or 0 for the sender's
     /// own result. The real broker copies the half message at each check, so only a result for the
@@ -96,8 +96,8 @@ public:
 
     /// Adds the consumer to the group, or keeps it there.
     void heartbeat(const std::string& group, ClientId client);
-    /// Returns the queues that AllocateMessageQueueAveragely assigns to the consumer, for each
-    /// topic.
+    /// Returns the queues that AllocateMessageQueueAveragely assigns to the consumer, from the
+    /// group's topic and its retry topic.
     std::vector<QueueId> share(const std::string& group, ClientId client) const;
     /// The consumer leaves its group. Its locks stay until their leases end.
     void disconnect(ClientId client);
@@ -105,7 +105,8 @@ public:
     bool lock(const std::string& group, const QueueId& queue, ClientId client);
     void unlock(const std::string& group, const QueueId& queue, ClientId client);
 
-    /// The first message of the queue at or after this offset, or null.
+    /// Returns the first message of the queue at or after this offset. Returns null if there is
+    /// none, or while `is_stalled`.
     const Stored* pull(const QueueId& queue, Offset from) const;
     Offset committed(const std::string& group, const QueueId& queue) const;
     /// Commits the group's offset. Any consumer may commit any offset, even one that moves

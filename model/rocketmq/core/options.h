@@ -8,14 +8,16 @@
 
 #include "sim/time.h"
 
-/// The options and the message types of the RocketMQ model. The defaults are those of RocketMQ 5.
+/// The options and the message types of the RocketMQ model. Options that mirror a broker setting
+/// have the default of RocketMQ 5.
 namespace redeliver::model::rocketmq {
 
 /// Returns RocketMQ's 18 delay levels: 1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h.
 std::vector<sim::Duration> default_delay_levels();
 
-/// The first level, from 1, that is strictly longer than the delay, or else the last level. The
-/// 5.x proxy chooses a level this way when it is set to use levels instead of timers.
+/// Returns the first delay level, counted from 1, that is strictly longer than `delay`, or else the
+/// last level. The 5.x proxy chooses a level this way when it is set to use levels instead of
+/// timers.
 std::uint32_t delay_level_for(sim::Duration delay,
                               const std::vector<sim::Duration>& levels = default_delay_levels());
 

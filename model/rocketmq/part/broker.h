@@ -47,7 +47,7 @@ private:
                        Step<action>{{world().intern(place), world().intern(text),
                                      static_cast<std::uint32_t>(node()), count}});
     }
-    /// Sends a request and blocks until its reply. Returns nullopt if it fails or gets no reply.
+    /// Sends a request and blocks until its reply. Returns nullopt if no reply arrives.
     std::optional<queue::Reply> call(sim::ConnectionId connection, std::string_view operation,
                                      sim::Subject about, queue::Request request);
 

@@ -241,8 +241,8 @@ public:
 private:
     /// The client's state for one assigned queue. The Java client calls it a ProcessQueue.
     struct Queue {
-        /// The next offset to pull. It is 0 until the first pull, which starts at the group's
-        /// offset.
+        /// The next offset to pull. It is 0 until the first message has arrived, which means that a
+        /// pull starts at the group's committed offset.
         Offset next = 0;
         std::set<Offset> unfinished;
         std::multimap<sim::Instant, Received> retries;
