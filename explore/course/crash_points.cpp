@@ -16,7 +16,9 @@ bool is_about_a_message(const Site& site) {
     return subject != sim::Subject::none && sim::series_of(subject) != sim::node_series;
 }
 
-/// A read names no message. The one that brought it is the last that ended before the first step.
+/// Finds the read from the broker that fetched the message, or returns null. A read names no
+/// message, so take the node's last operation that ended before `first`, its first step for the
+/// message.
 const Site* read_before(const std::vector<Site>& sites, const Site& first) {
     const Site* last = nullptr;
     for (const Site& site : sites)

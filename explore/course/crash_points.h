@@ -11,13 +11,15 @@
 
 namespace redeliver::explore {
 
-/// How the messages of a trial end. One that is lost outweighs one that takes effect twice.
+/// The worst outcome among a trial's messages: `lost` if any is lost, or else `twice` if any takes
+/// effect twice.
 enum class Fate : std::uint8_t { once, lost, twice };
 
 Fate fate_of(const properties::Outcomes& outcomes);
 std::string_view text(Fate fate);
 
-/// One operation for the first message, and the crash of its node around it.
+/// A request or a piece of work for the trial's first message, with two faults that crash its node:
+/// one before the operation and one after it.
 struct CrashPoint {
     std::string actor;
     std::string operation;
@@ -30,29 +32,32 @@ struct CrashPoint {
 };
 
 struct CrashPoints {
-    /// `run-1`. Empty if no operation is about a message.
+    /// The name of the trial's first message, such as `run-1`. Empty if no operation is about a
+    /// message.
     std::string message;
     /// In the order of the trial.
     std::vector<CrashPoint> points;
 };
 
-/// Those of the nodes whose names start with `nodes`. Users do not crash.
+/// Returns the crash points of the nodes whose names start with `nodes`, up to about 40. Simulated
+/// users are left out.
 CrashPoints crash_points(const scenarios::BaseTrial& base, std::string_view nodes = {});
 
 /// A crash before, during and after each step of the nodes whose names start with `nodes`.
 std::vector<sim::Fault> every_crash(const scenarios::BaseTrial& base, std::string_view nodes);
 
-/// What `explore --by-step` shows.
+/// One row of the table of `explore --by-step`: the outcomes of a crash before and after a step.
 struct CrashOutcome {
     CrashPoint point;
-    /// Nothing can be said if the crash did not fire, or the trial hit a limit.
+    /// Each is unset if the crash did not fire, or the trial hit a limit.
     std::optional<properties::Outcomes> before;
     std::optional<properties::Outcomes> after;
 };
 std::vector<CrashOutcome> try_crashes(const scenarios::BaseTrial& base, const CrashPoints& points);
 
-/// Lets a crash at this time fire. A longer window would prolong a trial that never settles, and
-/// so multiply its duplicates.
+/// Extends the time in which faults may fire, just enough to cover a crash at this time and the
+/// restart. A longer window would prolong a trial that never settles, and so multiply its
+/// duplicates.
 void keep_fault_window_open(scenarios::Scenario& story, sim::Instant crash);
 
 /// Whether the trial ran to its end, so that its outcomes are final.

@@ -72,7 +72,7 @@ private:
     void add_kills_of(sim::NodeId node, std::span<const StepNumber> pauses) {
         const std::vector<KillPoint> points = points_of(node);
         auto next = points.begin();
-        // One kill serves all pauses up to its last shared step.
+        // One kill serves the student's pauses at every step up to its `last_shared`.
         std::optional<StepNumber> served;
         for (const StepNumber pause : pauses) {
             for (; served < pause && next != points.end(); ++next)

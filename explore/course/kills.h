@@ -7,8 +7,8 @@
 
 #include "explore/course/trial_list.h"
 
-/// A student pauses a trial and kills a process. The page cannot run the simulator, so every such
-/// trial is run in advance.
+/// On a lesson's web page, a student pauses a trial and kills a process. The page cannot run the
+/// simulator, so every such trial is run in advance.
 namespace redeliver::explore {
 
 /// A trial that equals another one up to a step, after which one process crashes.
@@ -21,9 +21,10 @@ struct Kill {
     std::uint64_t fingerprint = 0;
 };
 
-/// For each process that the lesson draws, and each of the ascending steps in `pauses`, returns
-/// the trial in which that process crashes at its next step. A process that has no next step
-/// crashes at once. The faults of `paused` that would fire later are left out.
+/// For each process that the lesson draws, and each of the ascending steps in `pauses`, returns the
+/// trial in which that process crashes at its next step. A process that has no next step crashes at
+/// once. The faults of `paused` that would fire later are left out. So is a kill whose crash does
+/// not fire or changes earlier steps, or whose trial hits a limit.
 std::vector<Kill> kills_of(const Lesson& lesson, const LessonTrial& paused,
                            std::span<const sim::StepNumber> pauses);
 

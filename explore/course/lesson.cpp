@@ -16,7 +16,8 @@ namespace {
 using scenarios::json::Reader;
 using scenarios::json::Value;
 
-/// Every combination is a trial for each crash point, and all of them go into one page.
+/// Each combination of a lesson's switches needs a trial for each crash point, and all of them go
+/// into one page.
 constexpr std::size_t most_combinations = 24;
 constexpr std::size_t most_slider_values = 24;
 /// The newest version of lesson files, and of course.json.
@@ -103,7 +104,8 @@ void read_goal(Section& section, Lesson& lesson) {
                           fmt::format("found '{}', allowed is one of 'promises'", *goal.breaks));
 }
 
-/// Only the page shows the opening, and reads it from the lesson's document.
+/// Validates `opening`, the animation before a lesson's question. Nothing is stored, because the
+/// web page reads it from the lesson's JSON.
 void check_opening(Section& section) {
     constexpr std::size_t most_stops = 5;
     section.text("text");
@@ -157,7 +159,7 @@ void read_prove(Section& section, Lesson& lesson) {
     }
 }
 
-/// Only the pages use these members, and they read them from the lesson's document.
+/// Validates the members that only the web pages use. They are read from the lesson's JSON.
 void check_page_members(Section& top) {
     constexpr std::uint32_t most_minutes = 120;
     std::uint32_t minutes = 0;

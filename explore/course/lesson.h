@@ -27,7 +27,7 @@ struct Lesson {
         std::string setup;
         std::string question;
         std::vector<std::string> answers;
-        /// From 1.
+        /// The number of the correct answer, from 1.
         std::uint32_t correct = 1;
         std::string explanation;
     };
@@ -53,7 +53,8 @@ struct Lesson {
         std::vector<std::string> reaches;
         std::vector<scenarios::FaultVariant> only;
     };
-    /// What wins a challenge. Exactly one member is set.
+    /// What a student must achieve to win a challenge (a puzzle in the course). Exactly one member
+    /// is set.
     struct Goal {
         /// A promise that the student must break with one kill.
         std::optional<std::string> breaks;
@@ -80,7 +81,7 @@ struct Lesson {
     std::string story;
     Settings settings;
     std::vector<std::string> promises;
-    /// Nothing if the lesson has no wrong form.
+    /// The promise that the lesson's first trial violates on purpose, if there is one.
     std::optional<std::string> breaks;
     /// Violating `breaks` counts as a duplicate, even if each message has one effect.
     bool is_break_a_duplicate = false;
@@ -100,7 +101,7 @@ struct Lesson {
     /// Only a challenge has a goal. It has neither `predict` nor `prove`.
     std::optional<Goal> goal;
 
-    /// Whether the picture leaves out this node.
+    /// Whether the lesson's animation and timeline leave out this node.
     bool hides(std::string_view node) const;
 };
 
@@ -115,9 +116,10 @@ struct CourseWords {
     std::string word(const std::string& key) const;
 };
 
-/// Both throw scenarios::BadInput.
+/// Parses a lesson file. Throws scenarios::BadInput if it is invalid.
 Lesson read_lesson(std::string_view text, const std::string& file);
-/// What the file leaves out stays as it is in `defaults`, whose words are then the only valid ones.
+/// Parses course.json, and takes what it leaves out from `defaults`. If `defaults` has words, the
+/// file may set only those. Throws scenarios::BadInput if the file is invalid.
 CourseWords read_course_words(std::string_view text, const std::string& file,
                               CourseWords defaults = {});
 

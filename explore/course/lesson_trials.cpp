@@ -22,7 +22,7 @@ using scenarios::TrialResult;
 
 /// A lesson's trials are shown step by step, and each goes into the page.
 constexpr std::uint64_t most_lesson_messages = 20;
-/// So many crash points fit side by side on a projector.
+/// The number of crash points that fit side by side on a projector.
 constexpr std::size_t most_crashes_in_a_row = 10;
 
 class LessonRun {
@@ -150,8 +150,8 @@ private:
             contradict("none of its designs survives every crash");
     }
 
-    /// A message that is retried passes the same steps again. Such a step stays only if a crash
-    /// there ends in a different way.
+    /// Removes the crash points that repeat an earlier one's operation and outcome, as happens when
+    /// a message is retried.
     void drop_repeats(std::vector<LessonTrials::Crash>& crashes) const {
         std::set<std::tuple<std::string, Fate, std::vector<std::string>>> seen;
         std::erase_if(crashes, [&](const LessonTrials::Crash& crash) {

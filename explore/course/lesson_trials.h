@@ -28,7 +28,7 @@ struct LessonTrials {
     struct Form {
         std::vector<std::size_t> options;
         std::size_t trial = 0;
-        /// The same without faults, if the lesson has crash points.
+        /// The trial of this combination without faults, if the lesson has crash points.
         std::optional<std::size_t> baseline = {};
         std::vector<Crash> crashes = {};
         std::optional<CrashProof> proof = {};
@@ -41,11 +41,12 @@ struct LessonTrials {
     };
 
     TrialList trials;
-    /// The first is the one that is watched.
+    /// The first has every switch at its first option, and is the trial that the student watches.
     std::vector<Form> forms;
     /// One for each value of the slider.
     std::vector<std::size_t> slider;
-    /// A challenge has none: the student has to find the right design.
+    /// The result of trying single faults on the fixed design. Unused in a challenge, where the
+    /// student has to find the fix.
     Proof proof;
     /// Where the trials contradict the lesson. Such a lesson must not be shown.
     std::vector<std::string> contradictions;
@@ -56,7 +57,7 @@ using FindStory = std::function<scenarios::Scenario(const std::string& name)>;
 
 /// Throws scenarios::BadInput for a setting or a name that the story does not have.
 LessonTrials run_lesson(const Lesson& lesson, const FindStory& find_story, std::uint32_t jobs);
-/// Runs only the trial that the lesson watches. Throws like `run_lesson`.
+/// Runs only the trial that the student watches first. Throws like `run_lesson`.
 LessonTrial watched_trial(const Lesson& lesson, const FindStory& find_story);
 
 }  // namespace redeliver::explore

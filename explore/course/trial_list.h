@@ -52,8 +52,8 @@ public:
 
 private:
     std::vector<LessonTrial> trials_;
-    /// By fingerprint and system. The gauge and the code beside the picture show settings, even
-    /// those that change no step.
+    /// The index of each trial, by its fingerprint and its story's `system`. The fingerprint is not
+    /// enough, because the page also shows settings that change no step.
     std::map<std::pair<std::uint64_t, std::string>, std::size_t> indexes_;
 };
 

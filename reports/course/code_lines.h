@@ -36,7 +36,8 @@ struct MarkedCode {
     std::optional<std::size_t> since = {};
 };
 
-/// A lesson's code, marked against the lesson before it in the whole course, and on the route.
+/// A lesson's code, with its changes since an earlier lesson: once for the whole course, and once
+/// for the route (the one-hour selection of lessons).
 struct PredictedCode {
     MarkedCode in_course;
     MarkedCode on_route;

@@ -18,7 +18,8 @@ namespace {
 
 using explore::LessonTrials;
 
-/// Kills fill a page only up to this size, so that it stays under 5 MB and opens at once.
+/// The trials in which a student kills a process are added to a page only up to this size, so that
+/// the page opens at once.
 constexpr std::size_t most_page_bytes = 4'900'000;
 
 std::string course_files(std::string_view ending) {
@@ -94,7 +95,8 @@ std::string proof_command(const explore::Lesson& lesson, const std::string& stor
             changes_faults |= is_fault;
             if (!is_fault) command += " --set " + shell_word(setting);
         }
-    // The search replaces the story's own faults, but they may name a message that is gone.
+    // `explore` replaces the story's pinned faults. Clear them anyway, because they may name a
+    // message that the changed story no longer has.
     if (changes_faults) command += " --set 'faults.pinned=[]'";
     for (const scenarios::FaultVariant variant : lesson.prove.only)
         command += fmt::format(" --only {}", scenarios::info_of(variant).name);

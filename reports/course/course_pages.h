@@ -30,7 +30,8 @@ struct LessonPage {
     bool can_be_won = true;
 };
 
-/// The command that tries every single fault on the lesson's right form. `story` is its argument.
+/// The `explore` command that tries single faults on the lesson's fixed design. `story` is its
+/// argument.
 std::string proof_command(const explore::Lesson& lesson, const std::string& story);
 
 std::string course_index(const Course& course);

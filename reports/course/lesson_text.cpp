@@ -65,7 +65,7 @@ public:
     }
 
     std::string break_it() const {
-        // Each switch by itself: all combinations would not fit on the screen.
+        // Vary one switch at a time, because all combinations would not fit on the screen.
         Columns table({{}, {}, {}, {.wraps = true}});
         for (std::size_t i = 0; i < lesson_.switches.size(); ++i)
             for (const LessonTrials::Form& form : trials_.forms) {
@@ -111,7 +111,7 @@ public:
         for (const auto& [name, sentence] : trials_.proof.promises)
             text += paragraph(painted(Tone::good, mark, look_), mark, 4, label_of(name, sentence),
                               look_);
-        // It is not wrapped, so that it can be copied.
+        // The command is not wrapped, so that it can be copied.
         return text + scenarios::printable(command) + "\n\n" + prose(lesson_.takeaway);
     }
 
@@ -164,7 +164,8 @@ private:
         return found == lesson_.wording.end() ? sentence : found->label;
     }
 
-    /// Returns the line that the page has as its last caption, if the lesson words this violation.
+    /// Returns the lesson's own description (`harm`) of the trial's first violation. Empty if there
+    /// is none.
     std::string harm_of(const LessonTrial& trial) const {
         if (trial.violations.empty()) return "";
         const LessonTrial::Violation& broken = trial.violations.front();
@@ -200,7 +201,7 @@ private:
         table.add(std::move(cells));
     }
 
-    /// What happens to messages and nodes. If that is too much, the middle is left out.
+    /// Lists what happens to messages and nodes. With over 15 steps, the middle is left out.
     std::string timeline(const Trace& trace) const {
         // A record that never becomes readable has no other step that shows its send.
         const auto is_unreadable_send = [&trace](const TraceStep& send) {

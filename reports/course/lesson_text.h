@@ -9,7 +9,8 @@
 
 namespace redeliver::reports {
 
-/// Predict, watch, break it and prove it, for a terminal. Each fits on one screen.
+/// Returns the four parts of a lesson as text for a terminal: predict, watch, break it and prove
+/// it. Each is meant to fit on one screen.
 std::array<std::string, 4> lesson_parts(const explore::CourseWords& words,
                                         const explore::Lesson& lesson,
                                         const explore::LessonTrials& trials, const MarkedCode& code,

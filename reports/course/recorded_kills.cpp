@@ -91,7 +91,8 @@ private:
             {"outcome", share(outcome_json(trial, trace))},
             {"code", share(pictures_.code_of(trial, trace))},
             {"faults", share(document_json(explore::story_member(trial.scenario, "faults")))}};
-        // The picture does not read these, and they would keep headers from being shared.
+        // The page's animation does not read these fields. Clear them, so that more trials have the
+        // same trace header, which is then stored once.
         trace.runs.clear();
         trace.totals.clear();
         trace.end_us = 0;

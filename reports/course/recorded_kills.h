@@ -18,9 +18,9 @@ struct RecordedKills {
     std::set<std::string> broken;
 };
 
-/// Records the kills of every setting of the lesson. If they need more than `most_bytes`, only the
-/// first setting gets kills, and none does if even those are too many. `traces` has an entry for
-/// each trial of the lesson.
+/// Records the kills for every position of the lesson's switches and slider. If they need more than
+/// `most_bytes`, only the initial position gets kills, and none does if even those are too large.
+/// `traces` has an entry for each trial of the lesson.
 RecordedKills record_kills(const explore::Lesson& lesson, const explore::LessonTrials& trials,
                            const std::vector<Trace>& traces, TrialPictures& pictures,
                            std::size_t most_bytes);

@@ -11,10 +11,12 @@
 /// What a lesson's page needs to know about one trial.
 namespace redeliver::reports {
 
-/// Only the steps and the parts of the header that the picture draws, with their meanings.
+/// Runs the trial, and returns its trace with only the steps and header fields that the page's
+/// animation (the picture) draws.
 Trace pictured_trace(scenarios::TrialRunner& runner, const explore::LessonTrial& trial);
 
-/// How often the most repeated effect or dead letter occurs in a pictured trace.
+/// How often the most repeated effect or dead letter occurs in the result of `pictured_trace`.
+/// Returns 0 for a pipeline with a fan-out.
 std::size_t most_copies(const Trace& trace);
 
 /// How the trial ends: its outcome, its violations and its counts.
@@ -30,7 +32,8 @@ public:
                   const explore::LessonTrial& watched);
 
     Trace trace_of(const explore::LessonTrial& trial) { return pictured_trace(runner_, trial); }
-    /// Marks the lines that the watched trial lacks. A pipeline's lines are in its trace instead.
+    /// Returns the trial's code listing, and marks the lines that the lesson's first trial lacks.
+    /// Empty for a pipeline, whose lines are in its trace.
     Json code_of(const explore::LessonTrial& trial, const Trace& trace) const;
 
 private:

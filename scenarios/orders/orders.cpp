@@ -61,8 +61,8 @@ Orders::Orders()
     if (alert != Alert::none) actor("on-call", [this] { run_on_call(*this); });
     if (schema_rollout != Rollout::none && !is_registered()) schema_refused_.add();
     wait_for(std::max({first_retry_delay, second_retry_delay, 2 * work_time.longest()}));
-    // With park_key there is no limit, because a parked order is retried until the customer's
-    // earlier orders are done.
+    // With park_key, keep the much higher default limit, because a parked order is retried until
+    // the customer's earlier orders are done.
     if (on_failure != OnFailure::park_key) limits_attempts_to(10);
     const int readers = std::min(consumers, cluster.topics.front().partitions);
     const int each = handling == Handling::batch        ? consumer.max_poll_records

@@ -77,7 +77,8 @@ public:
             } else {
                 if (system_.commit == Commit::before_work) consumer_.commit();
                 process(records, handler_);
-                // A crash just before this line causes all these records to be redelivered.
+                // With commit=after_work, a crash just before this line causes all these records to
+                // be redelivered.
                 commit_finished_work();
             }
             if (system_.is_replay_requested && !std::exchange(has_replayed_, true))

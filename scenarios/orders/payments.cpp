@@ -35,7 +35,7 @@ Payments::Result Payments::pay(const Order& order, MessageId message) {
         return result;
     }
     // If the commit succeeds but its reply is lost, the next attempt finds the row in
-    // processed_messages and skips the order.
+    // processed_messages and skips the order, unless deduplication=none.
     return succeeded(database_.query("COMMIT")) ? Result::done : Result::outage;
 }
 

@@ -7,7 +7,8 @@
 
 namespace redeliver::orders {
 
-/// Charges orders, and stores the result together with the message id in one transaction.
+/// Charges orders. Stores each payment in one transaction with its row in processed_messages,
+/// unless deduplication=none.
 class Payments {
 public:
     enum class Result : std::uint8_t {

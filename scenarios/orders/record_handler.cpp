@@ -29,8 +29,7 @@ RecordHandler::RecordHandler(Orders& system, kafka::Producer& producer)
       payments_(system, database_, producer) {}
 
 std::optional<Duration> RecordHandler::handle(const kafka::ConsumerRecord& record) {
-    // A retry cannot fix a malformed payload or an unknown schema version, so both are
-    // dead-lettered at once.
+    // A record that this consumer cannot decode is dead-lettered at once, without a retry.
     const std::optional<Order> order = decode(record->value);
     if (!order) return dead_letter(record, "malformed payload");
     if (order->version > 1) system_.decided("schema_rollout", record->message);

@@ -13,7 +13,7 @@ namespace redeliver::orders {
 /// How long a record of a retry topic must still wait. Zero or less once it is due.
 Duration time_until_due(const Settings& settings, const kafka::ConsumerRecord& record);
 
-/// Processes one record until it is paid, forwarded to a retry topic, or dead-lettered. Each thread
+/// Processes records: pays the order, forwards it to a retry topic, or dead-letters it. Each thread
 /// has its own RecordHandler.
 class RecordHandler {
 public:
@@ -24,8 +24,8 @@ public:
     std::optional<Duration> handle(const kafka::ConsumerRecord& record);
     /// Pays the records as one batch. Returns false if they must be handled one by one instead.
     bool handle_all(std::span<const kafka::ConsumerRecord> records);
-    /// How many payments an outage has interrupted. Each of them may already have sent its result
-    /// to Kafka.
+    /// How many payments an outage has interrupted. With charge=topic, each of them may already
+    /// have sent its charge to Kafka.
     std::uint32_t outages() const { return outages_; }
 
 private:

@@ -8,7 +8,7 @@
 #include "scenarios/own/kafka.h"
 
 /// The order system: an order service, Kafka, payment consumers, PostgreSQL and a payment provider.
-/// It uses only what redeliver offers its users.
+/// It is built on redeliver::System, like a user's own C++ system.
 namespace redeliver::orders {
 
 inline constexpr std::string_view orders_topic = "orders";

@@ -69,6 +69,7 @@ std::vector<kafka::PartitionOffset> ThreadPool::offsets() const {
     std::vector<kafka::PartitionOffset> all;
     for (const auto& [partition, progress] : progress_) {
         // A commit covers every earlier offset too, so it must stop at the first unfinished one.
+        // commit=highest_done models the mistake of not stopping there.
         const kafka::Offset offset =
             system_.commit == Commit::highest_done || progress.unfinished.empty()
                 ? progress.past_highest_done

@@ -88,7 +88,7 @@ private:
                 add({path + ".match", name + " never found a match", last, std::move(mistake)});
             place.is_settled |= settles(step);
             for_each_branch(design_, step, [&](const std::string& key, Steps& branch) {
-                // `if_exists` counts as a failure too, because only a fault causes a duplicate.
+                // `if_exists` counts as a failure too, because a duplicate usually needs a fault.
                 const bool is_failure = key.starts_with("on_") || key == "if_exists";
                 add_branch(branch,
                            {fmt::format("{}.{}", path, key), fmt::format("{} of {}", key, name),

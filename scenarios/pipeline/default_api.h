@@ -6,9 +6,8 @@
 namespace redeliver::pipeline {
 
 /// Adds the handler `api` to a design that has no request handler. It publishes to the queue from
-/// which messages reach all other queues. The choice avoids the order of the queues, because tools
-/// reorder the keys of a JSON file. Only if no single queue qualifies does the order decide, and
-/// then the design gets a warning.
+/// which messages reach all other queues. If several queues qualify, or none does, the order in the
+/// file decides. The design then gets a warning, because tools reorder the keys of a JSON file.
 void add_default_api(Section& in, Design& design);
 
 }  // namespace redeliver::pipeline

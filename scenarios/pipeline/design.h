@@ -67,8 +67,8 @@ struct Queue {
 struct Table {
     std::string name;
     bool is_unique = false;
-    /// A keyed table has one row per session, which exists from the start. `counter` is the initial
-    /// value of each row's counter.
+    /// A keyed table has one row per session (the messages that share a key), which exists from the
+    /// start. `counter` is the initial value of each row's counter.
     bool is_keyed = false;
     std::int64_t counter = 0;
     /// The number of children per message if a fan-out writes to this table, or else 0.
@@ -144,12 +144,12 @@ struct ErrorBranches {
 
 struct Step {
     Verb verb = Verb::work;
-    /// `name` is the table, mark, service or queue that the step uses. `target` is its index in the
-    /// Design's list. A mark has no index.
+    /// `name` is the table, mark (a Redis key), service or queue that the step uses. `target` is
+    /// its index in the Design's list. A mark has no index.
     std::string name = {};
     std::size_t target = 0;
     Distribution time = {};
-    /// The delay of a message or a row, or the expiry of a mark.
+    /// The delay of a `publish` or an `insert`, the expiry of a `mark`, or the length of a `pause`.
     Duration after{};
     /// `status` is the status that the step gives a row, and `where` is the status that the row
     /// must already have. Both may be empty.
@@ -174,7 +174,8 @@ struct Step {
     Key key = Key::none;
     bool waits = true;
     bool covers_batch = false;
-    /// For `mark` and `unmark`: all messages of a session share one mark, as with a lock.
+    /// For `mark` and `unmark`: all messages of a session share one mark (a Redis key), as with a
+    /// lock.
     bool is_for_session = false;
     /// For `unmark`: the step does not delete a mark that another message has set.
     bool checks_owner = false;
@@ -263,7 +264,7 @@ struct Handler {
     std::optional<Steps> on_give_up = {};
 };
 
-/// A message, or one of its children.
+/// A message, or one of the child messages that a fan-out has split it into.
 struct Item {
     MessageId message = MessageId::none;
     /// The child's number, from 1. 0 means the whole message.
@@ -365,12 +366,12 @@ std::uint32_t most_processes(const Design& design, std::size_t handler);
 /// The attempts after which the broker dead-letters a message of this queue. 0 if it never does.
 std::uint32_t attempt_limit(const Design& design, const Queue& queue);
 
-/// Whether the step acquires a lock: it sets a per-session mark that the same handler later
-/// deletes.
+/// Whether the step acquires a lock: it sets a per-session mark that the same handler also deletes.
 bool is_session_lock(const Handler& handler, const Step& step);
 
 /// How long a message must be delayed for the design's own timers to fire, such as a lock's expiry
-/// or a poll's `older_than`. Zero if the design has no timers.
+/// or a poll's `older_than`. Clean-up jobs, redrives and delays in branches do not count. Zero if
+/// there is no such timer.
 Duration longest_timer(const Design& design);
 
 /// The queue, table, service or handler with this name, or null.

@@ -188,8 +188,8 @@ private:
             found != history_.updates(name_).end())
             updates = found->second;
         const std::string place = fmt::format("key {} in {}", key, name_);
-        // Check lost updates too: other transactions could see a negative counter, even if a
-        // failover lost the update later.
+        // Also check the updates that a failover lost: until then, other transactions could see the
+        // negative counter.
         if (promise_.kind == never_negative) return check_floor(place, updates);
         std::erase_if(updates, [](const Update& each) { return each.is_lost; });
         const KeyedRow row = history_.row_of(name_, key);

@@ -19,8 +19,8 @@
 namespace redeliver::pipeline {
 
 /// Records the effects of a trial (rows and calls), and whether each was later changed, lost or
-/// undone. It tracks only the tables and services whose promises need more than a count per
-/// message.
+/// undone. It tracks the keyed tables, and the other tables and services whose promises need more
+/// than a count per message.
 class History {
 public:
     struct Status {
@@ -42,7 +42,8 @@ public:
         properties::Occurrence when;
         KeyedRow before;
         KeyedRow after;
-        /// A lost update: the handler wrote back a row that had changed since it read it.
+        /// The handler wrote back a row that had changed since it read it. `is_lost`, in contrast,
+        /// means that the database lost this commit, as in a failover.
         bool is_stale = false;
         bool is_lost = false;
         /// The index of this update in `entries()` for its message.
@@ -111,7 +112,8 @@ private:
     /// If the trial is recorded, adds the step to Recording::counted for each promise about this
     /// table or service.
     void note_counted(const std::string& place, const own::Moment& moment);
-    /// Reports the message's current number of effects to the PromiseBook.
+    /// Reports the message's current number of effects to the PromiseBook, if `place` is a keyed
+    /// table or receives the children of a fan-out.
     void count(Place& place, const own::Moment& moment);
 
     const Design& design_;

@@ -85,8 +85,8 @@ private:
     /// If the trial is recorded, notes what the step found, such as `finds no row`. See
     /// Recording::Remark.
     void note_finding(std::string_view finding, sim::StepNumber depends_on = sim::no_step);
-    /// If the trial is recorded, notes a result such as `sets the mark`. Unlike a finding, it
-    /// appears only in explanations and not in timelines.
+    /// If the trial is recorded, notes a result such as `sets the mark`. Unlike `note_finding`,
+    /// this does not make timelines show the step.
     void note_result(const Step& step, std::string_view result);
     void remark_on_branch(const Step& step, const std::optional<Steps>& branch);
     /// The commit that last changed the message's row in a keyed table.

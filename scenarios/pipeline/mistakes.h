@@ -8,11 +8,14 @@
 /// that existing stories still load.
 namespace redeliver::pipeline {
 
-/// Explains why no message can ever reach the handler. Empty if one can.
+/// Explains why no message can ever reach the handler. Empty if something writes to the queue or
+/// table that it reads.
 std::string why_never_triggered(const Design& design, const Handler& handler);
-/// Explains why the step can never find the status or mark that it looks for. Empty if it can.
+/// Explains why the step can never find the status or mark that it looks for. Empty if it looks for
+/// none, or if the design sets it somewhere.
 std::string why_never_matched(const Design& design, const Step& step);
-/// Adds a warning for each dead-letter queue to which no message can go.
+/// Adds a warning for each queue whose `dead` queue can get no message, because there is no attempt
+/// limit and no step publishes there.
 void warn_of_idle_dead_letter_queues(Design& design);
 /// Adds a warning for each handler whose races on shared rows or locks the simulated broker cannot
 /// reproduce. Only RocketMQ has this limit.

@@ -280,7 +280,7 @@ void Pipeline::add_promises() {
 
 void Pipeline::declare_times() {
     // A message that exceeds the attempt limit counts as retried forever. The limit starts at 30,
-    // and the design's own limits are added to it.
+    // and grows with the design's own limits, its `work` steps and its fan-outs.
     std::uint32_t attempts = 30;
     std::uint32_t children = 1;
     Duration wait = transport ? transport->longest_wait() : 0s;
@@ -374,7 +374,7 @@ void Pipeline::declare_capacity() {
 }
 
 /// Starts a user who sends the message. Users run concurrently. If the design promises `in_order`,
-/// a message waits until the previous one with its key has been answered.
+/// a message waits until the previous one with its key is accepted, or its user has given up.
 void Pipeline::send(const Arrival& arrival) {
     if (arrivals_.get(arrival.id).key == 0)
         arrivals_[arrival.id] = {arrival.key, versions_ ? ++(*versions_)[arrival.key] : 0,

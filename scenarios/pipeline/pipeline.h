@@ -30,7 +30,8 @@ public:
         ServerLoad load;
         sim::OperationKind operation = 0;
         const own::EventKind& effect;
-        /// When the service last executed a call, by message and idempotency key.
+        /// When the service last executed a call, by message and idempotency key. Empty unless the
+        /// service honours keys.
         std::map<std::pair<Item, std::uint64_t>, Duration> keys = {};
         std::unique_ptr<Endpoint> endpoint = {};
     };
@@ -42,7 +43,8 @@ public:
     Duration elapsed() { return world().now().time_since_epoch(); }
     std::uint32_t key_of(MessageId message) const { return arrivals_.get(message).key; }
     Duration arrival_of(MessageId message) const { return arrivals_.get(message).at; }
-    /// The message's sequence number within its session, from 1.
+    /// The message's sequence number within its session, from 1. Always 0 if the design has no
+    /// keyed table.
     std::uint32_t version_of(MessageId message) const { return arrivals_.get(message).version; }
     /// Returns a new, unused idempotency key. Key 1 is reserved for `"key": "message"`.
     std::uint64_t fresh_key() { return ++last_key_; }
@@ -74,8 +76,8 @@ public:
     PinnedSteps pinned_steps{design, system_context()};
     FailedSends failed_sends{world()};
     History history{design, system_context()};
-    /// For each mark that is set, by Redis key: the trace step in which the handler got the reply
-    /// to its `mark`. Filled only if the trial is recorded.
+    /// For each Redis key that a `mark` step has set: the trace step in which the handler got the
+    /// reply to its `mark`. Filled only if the trial is recorded.
     std::map<std::string, sim::StepNumber> held_marks;
     // Only the servers that the design needs exist.
     std::unique_ptr<Redis> redis;
@@ -123,7 +125,7 @@ private:
     std::uint32_t active_users_ = 0;
     own::WaitingLine user_finished_;
     /// Set only if the design promises `in_order`. Queues the messages of each key, so that each is
-    /// sent only after the previous one has its reply.
+    /// sent only after the previous one is accepted, or its user has given up.
     std::optional<std::map<std::uint32_t, std::deque<MessageId>>> turns_;
     std::optional<DeadLetters> dead_letters_;
     struct Work {

@@ -26,8 +26,9 @@ using own::with_article;
 
 constexpr std::uint64_t whole_share = 1'000'000;
 
-/// Checks the promise `recovers_within`: messages that arrive long enough after the last fault or
-/// overload must have their effect within the latency limit. A rejected message counts as a miss.
+/// Checks the promise `recovers_within`: of the messages that arrive long enough after the last
+/// fault or overload, the promised share must have their effect within the latency limit. A
+/// rejected message counts as a miss, and poison is left out.
 class Recovers final : public properties::Completion, private sim::StepSink {
 public:
     Recovers(const Promise& promise, own::SystemContext& system_context, std::string noun)

@@ -14,7 +14,8 @@ struct Evidence {
     const Design& design;
     own::SystemContext& system_context;
     const History& history;
-    /// Returns a message's sequence number within its session, from 1.
+    /// Returns a message's sequence number within its session, from 1. Use it only if the design
+    /// has a keyed table.
     std::function<std::uint32_t(MessageId)> version_of;
 };
 

@@ -10,8 +10,8 @@ namespace redeliver::pipeline {
 /// Reads the members of a story's `system`, apart from `kind`. Throws BadInput.
 Design read_design(json::Reader& system);
 
-/// Reads `steps`, `on_error` and `on_no_answer` of a handler whose trigger is known. It adds the
-/// inbox table to the design if a step uses it.
+/// Reads `steps`, `on_error`, `on_no_answer`, `give_up_after` and `on_give_up` of a handler whose
+/// trigger is known. It adds the inbox table to the design if a step uses it.
 void read_steps(Section& in, Design& design, Handler& handler);
 
 /// Makes each `unmark` use the same Redis key as its `mark`: per message or per session. Call it

@@ -158,8 +158,8 @@ private:
     System& system_;
     const Design& design_;
     Redis& redis_;
-    /// How often each entry was claimed, by group and entry id. It replaces XPENDING's delivery
-    /// count, which also includes the claims that only extend a lease.
+    /// How often each entry was claimed, by group and entry id. Unlike XPENDING's delivery count,
+    /// this leaves out the claims that only extend a lease.
     std::map<std::string, std::uint32_t> claims_;
     std::uint64_t delayed_ = 0;
 };

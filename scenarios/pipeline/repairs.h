@@ -5,12 +5,11 @@
 
 #include "scenarios/pipeline/design.h"
 
-/// Proposes repairs (candidate fixes) for a design. No repair removes a join, a check or a lock
-/// that a handler takes for itself, or moves a step across one. The candidates are untested, and
-/// some may not even be valid designs, so the caller must try them.
+/// Proposes repairs (candidate fixes) for a design. The candidates are untested, and some may not
+/// even be valid designs, so the caller must try them.
 namespace redeliver::pipeline {
 
-/// All candidate repairs for a violated promise, best first.
+/// All candidate repairs for a violated promise, in the order in which to try them.
 std::vector<scenarios::Redesign> repairs_for(const Design& design, std::string_view promise);
 /// The repairs that rewrite the steps of handlers, such as adding an inbox or an outbox.
 std::vector<scenarios::Redesign> step_repairs(const Design& design);

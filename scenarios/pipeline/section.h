@@ -16,8 +16,9 @@ namespace redeliver::pipeline {
 
 namespace json = scenarios::json;
 
-/// Reads one JSON object of a pipeline, and registers each of its values as a setting of the
-/// design. On invalid input, the methods throw BadInput with the location of the error.
+/// Reads one JSON object of a pipeline, and registers the values that `--set` can change as
+/// settings of the design. On invalid input, the methods throw BadInput with the location of the
+/// error.
 class Section {
 public:
     using Role = scenarios::Setting::Role;

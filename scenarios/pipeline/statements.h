@@ -12,13 +12,15 @@ namespace redeliver::pipeline {
 /// The row of a session in a keyed table.
 struct KeyedRow {
     std::string status = "new";
-    /// The sequence number (from 1) of the session's message that last updated the row.
+    /// The sequence number (from 1) of the session's message that last set the version, or 0. A
+    /// step that only adds to the counter may leave the version unchanged.
     std::int64_t version = 0;
     std::int64_t counter = 0;
     bool operator==(const KeyedRow&) const = default;
 };
 
-/// Every statement of a step takes the same parameters, and uses those that it needs.
+/// The values for the placeholders ($1, $2 and so on) in a step's SQL. Each statement uses only
+/// those that it needs.
 struct Parameters {
     std::string message;
     /// The due time of the polled row. An insert ignores it and computes its own.

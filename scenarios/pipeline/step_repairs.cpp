@@ -26,8 +26,8 @@ WrittenSteps inbox_guard(WrittenSteps if_exists) {
     return guarded(text_value(fmt::format("insert {}", inbox_table)), std::move(if_exists));
 }
 
-/// Removes the step's branches whose name starts with `key`. Returns the short form of the step if
-/// no options remain.
+/// Removes the step's branches whose name starts with `key`. Returns the step as a string, such as
+/// `"publish orders"`, if no options remain.
 json::Value without_error_branches(json::Value step, std::string_view key = "on_") {
     std::erase_if(step.children,
                   [&](const json::Value& each) { return each.key.starts_with(key); });

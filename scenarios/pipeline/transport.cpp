@@ -32,7 +32,7 @@ std::string waiting_queue(const Queue& queue, Duration delay) {
                        std::chrono::ceil<std::chrono::milliseconds>(delay).count());
 }
 
-/// Every queue is a quorum queue with a dead-letter exchange.
+/// Each queue in Design::queues becomes a quorum queue with a dead-letter exchange.
 class OnRabbitMq final : public Transport {
 public:
     OnRabbitMq(System& system, const Design& design)

@@ -26,8 +26,9 @@ Item item_in(MessageId message, std::string_view body);
 class Publisher {
 public:
     virtual ~Publisher() = default;
-    /// Returns false if the broker did not confirm the message. The broker may still have stored
-    /// it.
+    /// Returns false if the publish failed or timed out, although the broker may still have stored
+    /// the message. If the design does not wait for confirmations, true does not mean that the
+    /// message is stored.
     virtual bool publish(const Step& step, Item item, std::uint32_t key) = 0;
 };
 
@@ -43,13 +44,17 @@ public:
     virtual void nack(std::size_t position) = 0;
     /// The number of this delivery attempt, from 1. Returns 0 if the broker does not answer.
     virtual std::uint32_t attempt(std::size_t position) = 0;
-    /// Gives the messages from position `first` on back to the broker without handling them.
+    /// Gives the messages from position `first` on back to the broker without handling them. Does
+    /// nothing on Redis, where they stay pending until they are claimed.
     virtual void give_back(std::size_t /*first*/) {}
     /// Requests redelivery of all `size` messages of the batch, because the one at `failed` failed.
+    /// On Kafka, if that was its last attempt, it is dead-lettered and only the later messages are
+    /// redelivered.
     virtual void fail_batch(std::size_t /*failed*/, std::size_t size) {
         for (std::size_t each = 0; each < size; ++each) nack(each);
     }
-    /// Restarts the timeout of a message. A background thread calls it while the handler works.
+    /// On SQS and Redis, restarts the timeout of a message. A background thread calls it while the
+    /// handler works.
     virtual void extend(std::size_t /*position*/) {}
     /// Stops consuming for this long.
     virtual void pause(Duration time) { System::sleep_for(time); }
@@ -64,13 +69,16 @@ public:
     // Each of these two creates a client that belongs to the calling process.
     virtual std::unique_ptr<Publisher> publisher() = 0;
     virtual std::unique_ptr<Consumer> consumer(const Handler& handler, const std::string& name) = 0;
-    /// Grows the queue to `total` partitions, and blocks until that has succeeded.
+    /// On Kafka, grows the queue to `total` partitions, and blocks until that has succeeded.
     virtual void add_partitions(const Queue& /*queue*/, std::uint32_t /*total*/) {}
-    /// The longest timer of the broker or its clients, apart from the queues' timeouts.
+    /// How long a message may make no progress because of this broker, such as the time that it
+    /// takes to notice a dead consumer. Zero for Redis and SQS. The queues' timeouts and the
+    /// producers' timeouts do not count.
     virtual Duration longest_wait() const { return {}; }
 
-    /// Who gave up on each dead-lettered message. Redis and Kafka have no dead-lettering of their
-    /// own, so their consumers write the dead letter, and add it here first.
+    /// The consumer group that gave up on each dead-lettered message. Redis and Kafka have no
+    /// dead-lettering of their own, so their consumers write the dead letter, and add it here
+    /// first.
     DeadLetterOwners dead_letter_owners;
 };
 

@@ -305,8 +305,8 @@ void run_handler(Pipeline& system, std::size_t index, std::uint32_t number) {
     if (!shift.stop) return;
     System::sleep_for(*shift.stop - system.elapsed());
     shared->is_stopping = true;
-    // Only a Kafka consumer must leave its group explicitly. Other brokers take the messages back
-    // when the connection closes.
+    // Only a Kafka consumer must leave its group explicitly. Other brokers redeliver its messages
+    // when the connection closes or their timeout ends.
     const bool must_leave =
         handler.trigger == Trigger::queue && system.design.broker.kind == BrokerKind::kafka;
     const Duration deadline = system.elapsed() + grace_period;

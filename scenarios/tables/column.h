@@ -16,7 +16,8 @@ struct Column {
     std::string unit = {};
 };
 
-/// Reads the column as one duration per row. Throws BadInput with the line of an invalid cell.
+/// Reads the column as one duration per row, and skips cells that are empty or `-`. Throws BadInput
+/// with the line of an invalid cell.
 std::vector<sim::Duration> lengths_in(const Csv& table, const Column& column,
                                       const std::string& file);
 
