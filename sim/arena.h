@@ -13,7 +13,7 @@ namespace redeliver::sim {
 ///
 /// An arena works only in programs that link `arena_new.cpp`, whose `operator new` allocates from
 /// it. Code that runs in an arena may read memory outside it, but must not change that memory.
-/// Nothing outside may point into the arena.
+/// Nothing outside may keep a pointer to what a trial allocates, because a restore overwrites it.
 class Arena {
 public:
     Arena();

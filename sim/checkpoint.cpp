@@ -14,7 +14,8 @@ void Checkpoint::save(const Arena& arena, const StackPool& stacks, const World& 
 }
 
 void Checkpoint::restore(StackPool& stacks) const {
-    // The C library copies more than this with `rep movsb`, which valgrind counts byte by byte.
+    // Copy in small pieces. For larger ones the C library uses `rep movsb`, which valgrind counts
+    // as one instruction per byte.
     constexpr std::size_t piece = 2048;
     const std::byte* next = bytes_.data();
     for (const auto place : places_) {

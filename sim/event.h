@@ -9,26 +9,26 @@ namespace redeliver::sim {
 
 /// What an event of the agenda does. The comments say what its `index` and `extra` hold.
 enum class EventKind : std::uint32_t {
-    // A process, and the wait that the event ends.
+    // `index` is a process, and `extra` the number of the wait that the event ends.
     wake,
     deadline,
     signal,
-    // An exchange of the network, and its generation.
+    // `index` and `extra` are the ExchangeId of a request.
     arrival,
     reply_arrival,
-    // A connection, and the session that has ended.
+    // `index` is a connection, and `extra` its session that has ended.
     disconnect,
     server_gone,
-    // A node. A timer also has its generation.
+    // `index` is a node. For a timer, `extra` is the node's `timer_generation`.
     timer,
     boot,
-    // The fault injector handles the rest. Each has a node, unless it has a comment.
+    // The fault injector handles the rest. `index` is a node, unless a comment says what it is.
     restart,
     resume_node,
     end_slow,
-    heal_partition,  ///< Both nodes.
+    heal_partition,  ///< `index` is the sending node, and `extra` the receiving one.
     timed_fault,     ///< The fault's position in the plan.
-    heal,            ///< Nothing.
+    heal,            ///< Ends all faults. `index` is unused.
     end_delay,
     end_drift,
     order,     ///< The fault's position in the plan.

@@ -53,7 +53,7 @@ const Agenda::Event* EventLoop::take_at_horizon() {
     }
     if (agenda_.empty() || agenda_.next_at() > Instant{budget_.time}) return nullptr;
     taken_ = scheduler_ ? scheduler_->take_next(agenda_) : agenda_.take_next();
-    // An event that the schedule has let another overtake runs late.
+    // If the scheduler has run a later event first, this one runs late.
     if (scheduler_) taken_.at = std::max(now_, taken_.at);
     return &taken_;
 }
@@ -121,7 +121,7 @@ NodeId EventLoop::owner_of(const Agenda::Event& event) const {
     case EventKind::disconnect: return network.server_of_connection(event.index);
     case EventKind::server_gone: return network.client_of_connection(event.index);
     case EventKind::timer: return node_in(event.index);
-    default: return NodeId::none;  // Boots and faults do not wait for a paused node.
+    default: return NodeId::none;  // The loop never defers a boot or a fault's event.
     }
 }
 
@@ -135,7 +135,8 @@ void EventLoop::move_timer(Node& node, Instant wanted) {
 
 void EventLoop::ring_timer(const Agenda::Event& event) {
     Node& node = world_.at(node_in(event.index));
-    // A deferred event cannot be cancelled, so the timer may have been replaced since.
+    // An event that waits for a pause to end cannot be cancelled, so the timer may have been
+    // replaced since.
     if (event.extra != node.timer_generation) return;
     node.timer_at = Instant::max();
     if (node.is_alive) node.spec.service->on_timer();

@@ -30,7 +30,7 @@ public:
     virtual Unfinished unfinished() const { return {}; }
 };
 
-/// A trial that exceeds one of these limits ends without a verdict.
+/// A trial that exceeds one of these limits is cut off. Violations up to then still count.
 struct Budget {
     std::uint64_t events = 50'000'000;
     Duration time = std::chrono::hours{24 * 365};
@@ -51,18 +51,20 @@ public:
 
     /// Runs until the supervisor ends the trial, the budget is spent, or no event is left.
     Ending run(const Supervisor& supervisor);
-    /// Like `run`, but returns nothing after so many events. A later call continues the trial.
+    /// Like `run`, but stops after `events` events, and then returns nothing. A later call
+    /// continues the trial.
     std::optional<Ending> run_for(std::uint64_t events, const Supervisor& supervisor);
 
     Instant now() const { return now_; }
     /// The number of events that have run.
     std::uint64_t events() const { return events_; }
     std::size_t paused_nodes() const { return paused_nodes_; }
-    /// Whether all nodes are running, only polls are on the network, no timed fault is left, and no
-    /// foreground process sleeps or waits for an alarm beyond `until`.
+    /// Whether the world is idle: all nodes are running, no request about a message is in flight,
+    /// no timed fault is left, and no process sleeps beyond `until`. A wait for a signal with a
+    /// deadline counts as a sleep. Background processes (Process::set_background) do not count.
     bool is_at_rest(Instant until) const;
 
-    // The other parts of the engine call the rest.
+    // The functions below are for the other classes of the engine.
 
     Agenda& agenda() { return agenda_; }
     const Agenda& agenda() const { return agenda_; }
@@ -76,12 +78,13 @@ public:
     /// in time. It calls this when its first deadline changes, so that the loop stops there.
     [[gnu::noinline]] void update_horizon();
 
-    /// The events of a paused node wait in `Node::deferred`.
+    /// Pauses or unpauses a node. The events of a paused node wait in `Node::deferred`.
     void set_paused(Node& node, bool is_paused);
-    /// Runs an event now, without the fast path. It is not counted, and the clock does not move.
+    /// Runs an event now, without counting it or moving the clock. The caller must have disabled
+    /// the fast path.
     [[gnu::noinline]] void handle(const Agenda::Event& event);
 
-    /// Asks the supervisor, unless it has said that the trial cannot end yet.
+    /// Whether the trial is over. Asks the supervisor, unless its `unfinished` rules that out.
     bool is_over() {
         if (now_ < unfinished_.until && *unfinished_.count != 0) return false;
         ending_ = supervisor_->ending(now_);
@@ -94,7 +97,8 @@ public:
     }
 
 private:
-    /// Returns null if no event is due within the time budget.
+    /// Takes the next event when it needs a closer look: a request's deadline or the time budget
+    /// may come first, or a scheduler chooses. Returns null if no event is due within that budget.
     [[gnu::noinline]] const Agenda::Event* take_at_horizon();
     void dispatch(const Agenda::Event& event);
     /// Keeps the event for later, and returns true, if its node is paused.

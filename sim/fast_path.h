@@ -19,14 +19,15 @@ class FastPath {
 public:
     explicit FastPath(EventLoop& loop) : loop_(loop) {}
 
-    /// Calls `handle_events`, during which `Process::current()` is null, as it is in the loop. Both
-    /// return true if the process's wait is over. Otherwise the process must switch to the loop,
-    /// which also rethrows an exception of `handle_events`.
+    /// Calls `handle_events`, during which `Process::current()` is null, as it is in the loop.
+    /// Returns the result of `handle_events`: true if the process's wait is over. Otherwise the
+    /// process must switch to the loop, which also rethrows an exception of `handle_events`.
     template <class HandleEvents>
     bool run(Process& self, HandleEvents handle_events);
 
     /// Ends the current event, and begins one at `instant`. The caller must know that no other
-    /// event is due first. Returns false, and changes nothing, if the loop has to take over.
+    /// event is due first. Returns false, and does not move the clock, if the loop has to take
+    /// over.
     bool advance_to(Instant instant) {
         if (loop_.events() >= last_event_ || needs_loop_) return false;
         if (loop_.is_over()) [[unlikely]] {
@@ -43,8 +44,8 @@ public:
     /// Processes may handle events until the trial has had this many.
     void allow_until(std::uint64_t last_event) { last_event_ = last_event; }
 
-    /// Turns the fast path off while an event has more to do after a process has run, as a restart
-    /// or the end of a pause has. The clock must not move meanwhile.
+    /// Turns the fast path off for this object's lifetime. Some events, such as the end of a pause,
+    /// run a process and then do more. That process must not move the clock.
     class Disabled {
     public:
         explicit Disabled(FastPath& path)

@@ -12,8 +12,8 @@ namespace redeliver::sim {
 
 /// Does to the nodes and the network what a fault says, and undoes it when the fault ends.
 ///
-/// A search drops the faults that have changed nothing, so each effect is noted in the fault table.
-/// A crash is noted at once. A partition is noted only when it stops a message.
+/// A search reports how many faults have changed something, so each effect is noted in the fault
+/// table. A crash is noted at once. A partition is noted only when it stops a message.
 class FaultEffects {
 public:
     FaultEffects(World& world, FaultTable& table) : world_(world), table_(table) {}
@@ -22,10 +22,11 @@ public:
     void begin(std::uint32_t number, NodeId target);
     /// Handles an event that ends a fault, or an admin command that a pause has delayed.
     void handle(const Agenda::Event& event);
-    /// Ends every fault now, because of the step `healed`.
+    /// Ends every fault that is still in force, and restarts dead nodes. `healed` is the step that
+    /// causes this.
     void end_all(StepNumber healed);
 
-    /// Returns false if the node is already dead.
+    /// Crashes the node, and schedules its restart. Returns false if the node is already dead.
     bool crash(NodeId id, const Crash& how);
     /// Records that a pause or a slowdown holds up the process's current operation.
     void stall(Process& process, StepNumber because);
@@ -33,13 +34,13 @@ public:
     Duration slowed(NodeId id, Duration work);
 
 private:
-    // Those that return a bool return whether they have already changed anything.
+    // Below, a result of true means that the fault has had an effect at once.
     void restart(NodeId id);
     void pause(NodeId id, Duration lasts, std::uint32_t fault);
     void resume(NodeId id);
     void slow(NodeId id, const Slow& how, std::uint32_t fault);
     void end_slow(NodeId id);
-    /// With `to` as none, cuts the node off from all others.
+    /// Cuts `from` off from `to`, or from all other nodes if `to` is NodeId::none.
     bool partition(NodeId from, NodeId to, const Partition& how, std::uint32_t fault);
     bool partition_one_way(NodeId from, NodeId to, Duration lasts, std::uint32_t fault);
     void heal_partition(NodeId from, NodeId to, Instant by);
@@ -52,7 +53,8 @@ private:
     bool fail_over(NodeId id, Duration lag);
     bool run_admin_command(std::uint32_t fault, NodeId id);
     void end_admin_command(std::uint32_t fault);
-    /// A node that crashes or fails over forgets them, so they need no end.
+    /// Drops the node's lasting admin commands without undoing them. A node that crashes or fails
+    /// over has lost them anyway.
     void forget_admin_commands(NodeId id);
 
     template <Payload P>

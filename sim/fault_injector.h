@@ -36,12 +36,13 @@ public:
     /// How many faults the repair has ended early.
     std::uint32_t faults_cut_short() const;
 
-    /// Whether the operation of the plan's last fault has not begun. Until it does, a checkpoint of
-    /// this trial also serves every trial that differs only in a later last fault.
+    /// True until the request or work at which the plan's last fault fires has begun. Until then,
+    /// the trial has run as it would without that fault, so it can resume from a checkpoint.
     bool is_before_last_fault();
-    /// Throws PlanError as `arm` does.
+    /// Replaces the plan's last fault, which must not have fired. Throws PlanError as `arm` does.
     void replace_last_fault(const Fault& fault);
-    /// Moves the drops that wait for `from` to the next `request` about the same subject.
+    /// Moves each Drop fault at `from`, a step of a pipeline's handler, to the request that this
+    /// step sends: the next `request` about the same message.
     void redirect_drops(const Address& from, OperationKind request);
 
     FaultTable& table() { return table_; }
@@ -49,7 +50,7 @@ public:
     FaultResolver& resolver() { return resolver_; }
     FaultEffects& effects() { return effects_; }
 
-    /// What the faults at one point do to the operation itself.
+    /// What the faults at one injection point do to the request or work that is in progress.
     struct Injection {
         /// The fault that drops the request or the reply.
         std::uint32_t dropped_by = no_fault;
@@ -62,11 +63,12 @@ public:
 
         bool drops_message() const { return dropped_by != no_fault; }
     };
-    /// Fires and applies the faults at this point of the calling process's operation. Throws Killed
-    /// if one of them crashes the caller.
+    /// Fires and applies the faults at this point of the calling process's operation. Does not
+    /// return if one of them crashes the caller.
     [[gnu::noinline]] Injection inject_in_process(Process& self, const Address& address,
                                                   Point point);
-    /// Fires the faults at a point on the server's side. They stay pending.
+    /// Fires the faults at a point on the server's side. The caller carries out a drop. Other
+    /// faults stay pending until `apply_pending`.
     Injection inject_at_server(const Address& address, NodeId client, NodeId server, Point point);
 
     /// Makes a crash pending that is not in the plan, as when a message kills its worker.
@@ -84,7 +86,8 @@ private:
         StepNumber step;
     };
 
-    /// Records that the fault has fired. Returns nothing if its selector finds no target.
+    /// Records that the fault has fired. Returns nothing if its target is a selector, such as
+    /// `leader`, that matches no node.
     std::optional<Fired> fire(FaultTable::Armed& fault, NodeId performer, Subject subject);
     void fire_timed(std::uint32_t number);
     void add_pending(const Fired& fired);

@@ -61,7 +61,7 @@ void FaultResolver::resolve_step(const AtStep& step, FaultTable::Armed& armed) c
     if (const auto subject = parse_subject(world_.series(), step.subject)) {
         armed.address.subject = *subject;
     } else if (world_.text_series_ != 0 && !world_.find_node(step.subject)) {
-        // A key such as `o-1` gets its number only when the trial first uses it.
+        // A message name such as `o-1` gets its id only when the trial first uses it.
         armed.awaited = step.subject;
     } else {
         armed.address.subject = subject_of(resolve_node(step.subject, armed.number));

@@ -13,7 +13,8 @@ namespace redeliver::sim {
 
 class World;
 
-/// Checks the faults of a plan, and turns their names into the numbers of one world.
+/// Checks the faults of a plan, and turns the names in them (of nodes, operations and messages)
+/// into the ids of one world.
 class FaultResolver {
 public:
     /// A fault may name one of the `absent` nodes, and then never fires.
@@ -23,11 +24,12 @@ public:
     void add_selector(std::string name, std::function<NodeId()> select);
 
     /// `number` is the fault's position in the plan. Throws PlanError if the fault names an unknown
-    /// operation, subject or node, or cannot happen at its place.
+    /// operation, subject or node, or is impossible, such as a message that is dropped at an
+    /// instant and not at a step.
     FaultTable::Armed resolve(const Fault& fault, std::uint32_t number) const;
 
-    /// Asks the fault's selector for its target now. Returns nothing if it finds no node that the
-    /// fault applies to.
+    /// Resolves a target such as `leader` to the node that it means now. Returns nothing if it
+    /// finds no node that the fault applies to.
     std::optional<NodeId> select_target(const FaultTable::Armed& fault) const;
 
 private:

@@ -17,8 +17,8 @@ namespace redeliver::sim {
             : no_fault;
     if (!at(to.connection).is_open && !reconnect(self, to, address)) return {};
     Exchange& exchange = allocate(at(to.connection), address);
-    // A process that uses another node's connection can crash or pause apart from that node, so
-    // its request takes the careful path too.
+    // A process that uses another node's connection can crash or pause apart from that node, so its
+    // request takes these rare paths too, as if a fault were waiting for it.
     exchange.is_aimed_at = is_aimed_at || exchange.client != self.node_;
     exchange.is_dropped = dropped_by != no_fault;
     exchange.dropped_by = dropped_by;

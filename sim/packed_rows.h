@@ -75,8 +75,9 @@ public:
     }
     std::size_t open_pages() const { return due_.size(); }
 
-    /// For tests: every `pack_old` moves every row and overwrites its old memory. A reference that
-    /// is kept too long then fails even in a small trial.
+    /// For tests: after a row is accessed, `pack_old` moves every row that is not packed, and
+    /// overwrites its old memory. A reference that is kept too long then fails even in a small
+    /// trial.
     static inline bool packs_always = false;
 
     /// Removes all rows, but keeps the small pages allocated.

@@ -1,5 +1,5 @@
 // Several requests in flight on one connection. Such a request does not occupy
-// `Connection::current`, so the path of ordinary requests never looks at this code.
+// `Connection::current`, so the common path of ordinary requests does not enter this code.
 
 #include <algorithm>
 
@@ -57,7 +57,8 @@ void Network::finish_any(Exchange& exchange) {
     let_go(exchange);
 }
 
-/// Keeps a reply that has come before anybody waits for it.
+/// Handles a reply that no process is waiting for. Keeps it if its pipelined request can still be
+/// collected, and discards it otherwise.
 void Network::keep_reply(Exchange& exchange) {
     if (!exchange.is_pipelined || exchange.was_let_go || exchange.was_reset ||
         world_.now() > exchange.waits_until)
@@ -69,7 +70,7 @@ void Network::keep_reply(Exchange& exchange) {
                               exchange.address.subject, std::bit_cast<Arrived>(exchange.as_sent));
 }
 
-/// The client's end of the session is closed, so no request of it can be answered any more.
+/// Marks the unanswered pipelined requests as lost, because the client's end has closed.
 void Network::lose_pipelined(Connection& connection, StepNumber because) {
     for (Exchange* const exchange : connection.pipelined) {
         if (exchange->has_arrived || exchange->was_reset) continue;

@@ -136,7 +136,7 @@ void ProcessPool::kill(Process& process) {
     if (Arena::current() == nullptr) {
         process.go_on();
     } else {
-        // Unwinding costs as much as ten requests, and the arena frees the memory anyway.
+        // Unwinding the stack is slow, and the arena frees the memory anyway.
         process.fiber_.abandon();
         process.is_over_ = true;
     }

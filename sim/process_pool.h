@@ -22,16 +22,17 @@ class ProcessPool {
 public:
     ProcessPool(World& world, StackPool& stacks);
 
-    /// Creates so many processes in advance.
+    /// Creates Process objects in advance, until the pool has `count`.
     void reserve(std::size_t count);
-    /// The process first runs as an event of the current instant.
+    /// Starts a process on the node. It first runs in a later event, at the current instant.
     Process& spawn(Node& node, Body body);
 
     /// Begins a sleep that ends at `instant`.
     void schedule_wake(Process& process, Instant instant);
     /// Begins a wait, and reserves a place in the order of events for its deadline.
     Agenda::Ticket begin_wait(Process& process);
-    /// Ends that wait at `instant`. A schedule can delay a wake-up, but never a deadline.
+    /// Makes the wait from `begin_wait` time out at `instant`. A sim::Schedule can delay a wake-up,
+    /// but never a deadline.
     Agenda::Handle schedule_deadline(Process& process, Instant instant, Agenda::Ticket ticket);
     /// Ends the process's wait after the current event.
     void signal(Process& process);
@@ -40,7 +41,8 @@ public:
     /// Handles a `wake`, `deadline` or `signal` event.
     void wake(const Agenda::Event& event);
 
-    /// Lets those processes of the node return that have asked to be told when the trial ends.
+    /// At the end of a trial, wakes the node's processes that can return by themselves: those in
+    /// Process::wait_for_signal, and those that have called Process::goes_on.
     void close_idle(Node& node);
     /// Kills all processes of the node. Returns the first exception that one of them has ended
     /// with, or null.
@@ -53,7 +55,8 @@ public:
         const Process& process = owner_of(event);
         return process.is_over_ || process.wait_generation_ != event.extra;
     }
-    /// Whether the event ends a sleep or an alarm that a trial has to wait for.
+    /// Whether the event ends a sleep, or a timed wait for a signal, of a process that is not in
+    /// the background (see Process::set_background).
     bool ends_foreground_sleep(const Agenda::Event& event) const;
     Turn turn_of(const Agenda::Event& event) const;
 

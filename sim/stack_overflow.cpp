@@ -14,8 +14,8 @@ namespace {
 struct sigaction before {};
 
 /// Reports a stack overflow, and restores the previous handler. The faulting instruction then runs
-/// again and kills the program as usual. Calling fprintf here is acceptable: the overflow happened
-/// in user code, on a stack that never resumes.
+/// again and kills the program as usual. Calling fprintf here is acceptable: the program is about
+/// to die anyway.
 // NOLINTNEXTLINE(misc-const-correctness): the type of a handler.
 void name_whose_stack_it_was(int signal, siginfo_t* info, void*) {
     const Process* const who = Process::on_stack();

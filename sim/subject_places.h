@@ -10,9 +10,9 @@
 
 namespace redeliver::sim {
 
-/// Assigns each subject a dense index (its "place"), from 0, in order of first use. A subject's own
-/// number says nothing about when it is used. In a table that is indexed by place, finished
-/// subjects collect at the front, where they can be compressed (see PackedRows).
+/// Assigns each subject (usually a message) a dense index (its "place"), from 0, in order of first
+/// use. A subject's own number says nothing about when it is used. In a table that is indexed by
+/// place, finished subjects collect at the front, where they can be compressed (see PackedRows).
 class SubjectPlaces {
 public:
     static constexpr std::uint32_t nowhere = 0xffff'ffff;
@@ -30,7 +30,7 @@ public:
     std::span<const std::uint32_t> by_number(std::uint32_t series) const {
         return {places_[series].data(), ends_[series]};
     }
-    /// No subject of this series or a later one has a place.
+    /// One more than the highest series in which a subject has a place.
     std::uint32_t end_of_series() const { return end_of_series_; }
 
     void clear() {

@@ -8,8 +8,8 @@ namespace redeliver::sim {
 
 /// A request that is in flight while its client does something else. A connection can have many.
 /// They reach the server in the order in which they were sent, and their replies reach the client
-/// in the order in which the server gave them. If one times out or the connection breaks, all that
-/// have no reply yet are lost. Destroying a ticket discards its reply.
+/// in the order in which the server gave them. If `await` times out on one, or the connection
+/// breaks, all that have no reply yet are lost. Destroying a ticket discards its reply.
 template <class Request, class Reply>
 class Ticket {
 public:
@@ -50,8 +50,8 @@ private:
     ExchangeId id_;
 };
 
-/// Sends a request without waiting for its reply. The timeout counts from now. It blocks only to
-/// find out that the server cannot be reached.
+/// Sends a request without waiting for its reply. The timeout counts from now. This blocks only if
+/// the server cannot be reached, or if a fault pauses the caller.
 template <class Request, class Reply>
 Ticket<Request, Reply> send(Process& self, Exchanges<Request, Reply>& exchanges,
                             const RequestTo& to, std::type_identity_t<Request> what) {

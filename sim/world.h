@@ -37,8 +37,8 @@ public:
         std::uint64_t seed = 1;
         /// The names of the operations, such as `XACK`, by their numbers. At most 256.
         std::vector<std::string> operations;
-        /// The kinds of subject, such as `run-1`, `run-2` and so on. One of them may have texts as
-        /// names, in place of numbers.
+        /// A subject is what a step is about, usually a message. A series is a set of subjects with
+        /// numbered names, such as `run-1`, `run-2`. One series may have arbitrary texts as names.
         std::vector<Series> series;
         Network::Configuration network;
         Budget budget;
@@ -151,8 +151,8 @@ public:
     StepNumber cause() const { return cause_; }
     void set_cause(StepNumber cause) { cause_ = cause; }
 
-    // ------------------------------------------------------------------ For the harness
-    // A system needs none of these.
+    // ------------------------------------------------------------------ For the harness Actors and
+    // servers rarely need these.
 
     EventLoop& loop() { return loop_; }
     const EventLoop& loop() const { return loop_; }
@@ -169,16 +169,16 @@ public:
     const std::vector<std::string>& operations() const { return operations_; }
 
     /// Allocates now what a trial would allocate at first use. Call this on a complete world that
-    /// is saved as a checkpoint, so that the trials which start from it need not.
+    /// is saved as a checkpoint, so that each trial that starts from it allocates less.
     void preallocate();
     /// Takes all further random values from this seed.
     void reseed(std::uint64_t seed);
-    /// Continues with another future: the faults that have not fired expire, the schedule ends, and
-    /// random values come from this seed. Faults that have fired end when they are due.
+    /// Makes the rest of the trial differ: the faults that have not fired expire, the schedule
+    /// ends, and random values come from this seed. Faults that have fired end when they are due.
     void branch(std::uint64_t seed);
 
 private:
-    // These parts change the state of nodes, or go through all of them.
+    // These friends change the state of nodes, or go through all of them.
     friend class EventLoop;
     friend class FaultEffects;
     friend class FaultResolver;

@@ -16,7 +16,7 @@ struct Death {
     std::string how;            ///< Such as `SIGSEGV` or `exit code 3`.
     std::string who;            ///< The simulated process that was running, if any.
     sim::Instant at{};          ///< The simulated time within the trial.
-    std::string last_words;     ///< The last line that the child wrote to stderr.
+    std::string last_words;     ///< The last line of stderr, or a sanitizer's runtime error.
     bool is_explained = false;  ///< True if redeliver ended the child itself, after printing why.
 };
 
@@ -29,7 +29,8 @@ struct SubprocessResult {
     std::uint64_t failed_trial = 0;
 };
 
-/// False under a debugger, and if other threads are running, because fork() would not copy them.
+/// Whether it is safe to fork a child. False under a debugger. Also false if other threads are
+/// running, because fork() would not copy them.
 bool can_use_subprocess();
 
 /// Runs `work` in a child process. `has_failed` returns whether one of the test's own assertions

@@ -185,7 +185,7 @@ private:
         return runner_.run(calm_story(), calm_plan(), 1, Level::everything);
     }
 
-    /// Writes the case and its page, and says where they are.
+    /// Writes the case file and its HTML report. Returns the replay command and the report's path.
     std::string keep(explore::ExplainedCase& explained) {
         const std::string file = own::path_of(name_ + ".json");
         const std::string page = own::path_of(name_ + ".html");

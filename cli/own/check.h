@@ -21,8 +21,8 @@ struct CheckResult {
 /// The result of one trial, for tests that choose their own seeds, such as RapidCheck properties.
 class TrialVerdicts {
 public:
-    /// Whether the trial has tested the promise, and it held. Both functions throw
-    /// std::invalid_argument if the system has no promise of this name.
+    /// `holds` is true if the trial tested the promise and it held. `breaks` is true if the trial
+    /// violated it. Both throw std::invalid_argument if the system has no promise of this name.
     bool holds(std::string_view promise) const;
     bool breaks(std::string_view promise) const;
 
@@ -35,7 +35,8 @@ private:
     struct Promise {
         std::string name;
         bool holds = false;
-        /// `run-2 has a second row in replies`. Empty unless the promise is violated.
+        /// Such as `run-2 has a second row in replies (step 12)`. Empty unless the promise is
+        /// violated.
         std::string violation;
     };
 
@@ -52,27 +53,30 @@ private:
 /// The trials run in a child process, so the test survives code that crashes, hangs or keeps state
 /// in a static variable. They run in this process under a debugger, or if it has other threads.
 ///
-/// `REDELIVER_OUT` names the folder for cases and pages, which is the current one by default. With
-/// `REDELIVER_CASE=FILE`, only the trial of that case runs, on this thread, so breakpoints work.
+/// `REDELIVER_OUT` names the folder for case files (saved trials) and HTML reports. The default is
+/// the current folder. With `REDELIVER_CASE=FILE`, only the trial of that case runs, on this
+/// thread, so breakpoints work.
 class Check {
 public:
     explicit Check(const own::OwnKind& kind) : kind_(kind) {}
 
     /// Sets the number of trials with random faults. The default is 100.
     Check& seeds(std::uint64_t count);
-    /// Also tries every kind of fault at every step, each in a trial of its own.
+    /// Also tries each kind of fault that applies to the system at every step, each in a trial of
+    /// its own.
     Check& every_single_fault();
-    /// Also tries every pair of these faults. That takes many trials, so name few kinds.
+    /// Also tries every pair of faults of these kinds. That takes many trials, so name few kinds.
     Check& every_pair_of(std::vector<std::string> faults);
-    /// Leaves out a kind of fault, by the name that `explore --only` has for it. Call it for each
-    /// that your system does not promise to survive.
+    /// Leaves a kind of fault out of `every_single_fault`. Name it as for `explore --only`. This
+    /// does not affect `seeds` or `every_pair_of`.
     Check& without(std::string fault);
     /// Changes a setting, as `--set` does: `idle_threshold=5m`.
     Check& set(std::string setting);
     /// Sets the name of the saved files, and the command that replays them. EXPECT_REDELIVER does
     /// so.
     Check& named(std::string name, std::string replay);
-    /// Calls `has_failed` after every trial, to learn if an `EXPECT_…` in your code has failed.
+    /// Calls `has_failed` after every trial, to learn if an `EXPECT_…` in your code has failed. It
+    /// is not called if the trials run in this process.
     Check& heeding(std::function<bool()> has_failed);
 
     CheckResult run() const;
@@ -109,7 +113,7 @@ OwnKind& kind_for() {
 
 }  // namespace own
 
-/// `check<Payments>().seeds(100).every_single_fault()`
+/// Creates a Check of the system S: `check<Payments>().seeds(100).every_single_fault()`
 template <class S>
 Check check() {
     return Check(own::kind_for<S>());

@@ -7,8 +7,8 @@
 namespace redeliver::own {
 
 /// Returns a report of how a trial killed the program, with a command to reproduce it. `trial` is
-/// the text of that trial's case file. This shrinks the case as far as it still dies in the same
-/// way, and writes the result to `NAME.json`.
+/// the text of that trial's case file. This tries to find a smaller case that dies in the same way,
+/// and writes the smallest to `NAME.json`.
 std::string tell_of_death(const Death& death, const std::string& trial, const std::string& name,
                           const std::string& replay);
 

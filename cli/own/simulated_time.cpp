@@ -1,7 +1,8 @@
 // Overrides the C library's clock, sleep and lock functions in programs that define a
-// redeliver::System. While an actor runs, clocks and sleeps are simulated, and a lock wait that
-// could never end is reported. At all other times, the real functions are called. So code that
-// knows nothing of redeliver (std::chrono, std::this_thread) runs in simulated time.
+// redeliver::System. While an actor runs, sleeps, CLOCK_MONOTONIC and CLOCK_REALTIME are simulated.
+// An actor that waits for a condition variable, or for a std::mutex that an actor holds, ends the
+// program with an error. At all other times, the real functions are called. So code that knows
+// nothing of redeliver (std::chrono, std::this_thread) runs in simulated time.
 
 #include <dlfcn.h>
 #include <pthread.h>

@@ -88,7 +88,7 @@ struct ChatApp : redeliver::System {
         }
     }
 
-    /// To return without an XACK leaves the entry in the PEL, so that it is delivered again.
+    /// Processes one entry. A return without an XACK leaves it pending, to be delivered again.
     void handle(const redeliver::Entry& entry, int delivery, redeliver::RedisClient& stream,
                 redeliver::DatabaseClient& sql) {
         const std::string run(entry["run"]);
@@ -105,7 +105,7 @@ struct ChatApp : redeliver::System {
         stream.acknowledge(group, entry);  // XACK
     }
 
-    /// Returns true if the row is certainly there, be it from an earlier attempt.
+    /// Returns true if the row is certainly stored, by this attempt or by an earlier one.
     static bool insert(redeliver::DatabaseClient& sql, const std::string& table,
                        const std::string& run) {
         const auto answer =

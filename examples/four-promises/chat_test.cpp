@@ -27,7 +27,7 @@ redeliver::TrialVerdicts run(const std::string& workload, int most_crashes = 5) 
     return trial;
 }
 
-/// From 3 to 20 messages in up to 4 conversations, of which 1 or 2 are poison.
+/// A workload of 3 to 20 messages in up to 4 conversations. 1 or 2 of the messages are poison.
 std::string any_load() {
     const std::string runs = any(3, 20);
     const std::string sessions = any(1, 4);

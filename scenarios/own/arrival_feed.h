@@ -29,8 +29,8 @@ public:
         return found == special_.end() ? nullptr : &found->second;
     }
 
-    /// Registers the messages in `inputs`, with ids from `series`. `messages` must outlive the
-    /// feed.
+    /// Registers the messages in `inputs`, with ids from `series` (see sim::Series). `messages`
+    /// must outlive the feed.
     void plan(std::span<const scenarios::Message> messages, std::uint32_t series,
               properties::Inputs& inputs);
     /// Call this whenever the sender boots. A message that it was sending when it crashed counts as
@@ -38,7 +38,8 @@ public:
     void restart(sim::NodeId sender);
     /// See System::next_arrival.
     std::optional<Arrival> next(sim::Process& self);
-    /// How many messages have been sent, with all their submissions.
+    /// How many messages have been sent. One that the story submits several times counts once,
+    /// after its last submission.
     std::uint64_t sent() const { return sent_; }
 
 private:

@@ -80,7 +80,7 @@ private:
 /// The database server, on a node called `postgres`. A system can have only one.
 ///
 /// Promises attribute a row to the first message whose name appears as one of the row's values. If
-/// no value names a message, the row's first value is its subject.
+/// no value names a message, they attribute the row to its first value.
 class Database {
 public:
     /// `tables` is the schema: `CREATE TABLE payments (order_id text PRIMARY KEY, cents bigint)`.

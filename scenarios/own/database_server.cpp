@@ -17,7 +17,7 @@ namespace database = model::database;
 
 namespace {
 
-/// Each table has one operation for each of these verbs.
+/// Faults refer to a statement by one of these verbs and its table, as in `INSERT payments`.
 constexpr std::array<std::string_view, 4> verbs = {"INSERT", "SELECT", "UPDATE", "DELETE"};
 
 /// For each RowChange, the word that a timeline puts before `row in payments`.
@@ -105,8 +105,8 @@ void DatabaseServer::forget(const database::Forgotten& forgotten) {
 
 void DatabaseServer::note(RowChange change, database::TableId id, database::RowView row) {
     const std::optional<sim::Subject> message = message_in(row);
-    // Without a workload, the first field is interned as a subject even if a message was found.
-    // Trial fingerprints depend on that.
+    // In a system that does not use System::workload, `World::subject` is called with the first
+    // field even if a message was found. Trial fingerprints depend on that.
     const sim::Subject about = message && system_context_.has_workload()
                                    ? *message
                                    : message.value_or(world().subject(column_text(row.front())));

@@ -38,8 +38,8 @@ scenarios::Setting described(std::string_view name, std::string usual, std::stri
 
 }  // namespace
 
-// The functions below widen a setting's limits to include its default. Every story is written out
-// with its defaults and read back, so a default outside the limits would be rejected.
+// The limits of a duration or a number are widened to include its default. Every story is written
+// out with its defaults and read back, so a default outside the limits would be rejected.
 
 DeclaredSetting duration_setting(std::string_view name, Duration usual, const About& about) {
     using scenarios::json::duration_text;

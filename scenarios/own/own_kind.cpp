@@ -50,8 +50,8 @@ std::string members_text(const std::vector<scenarios::Member>& members) {
 
 TrialListener trial_listener;
 
-/// Whether both have the same parts, totals, rare paths and number of promises. Settings must not
-/// change these, because reports are laid out for the default settings.
+/// Whether both have the same parts (kinds of broker and store), totals, rare paths and number of
+/// promises. Settings must not change these, because reports are laid out for the default settings.
 bool has_same_shape(const Declared& one, const Declared& other) {
     const auto name = [](const auto& each) { return each.name; };
     return one.parts == other.parts && one.totals == other.totals &&

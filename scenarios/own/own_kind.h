@@ -74,8 +74,8 @@ public:
     std::vector<std::string> operations(const scenarios::Scenario& scenario) const override;
     Durations durations(const scenarios::Scenario& scenario) const;
     QuietLimits quiet_limits(const scenarios::Scenario& scenario) const;
-    /// May run one trial without faults, because a threshold can be a constant in the system's
-    /// code.
+    /// The timeouts from which the lengths of faults are computed. This may run one trial without
+    /// faults, because a claim's idle threshold can be a constant in the system's code.
     scenarios::Thresholds thresholds(const scenarios::Scenario& scenario) const override;
     Duration work_delay(const scenarios::Scenario& scenario) const override {
         return declared(scenario.settings).work_delay;

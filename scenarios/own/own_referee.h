@@ -13,10 +13,11 @@ namespace redeliver::own {
 /// system has a broker, every backlog is empty, no fault is active, no client is trying to
 /// reconnect, and no actor polls a server other than a broker.
 ///
-/// Any other trial ends after a period without progress: the story's `quiet` time, or twice the
-/// longest declared timer if that is longer. While work is left, it also waits for thresholds, for
-/// System::wait_for, for the brokers' deadlines, and for a process that has slept through the whole
-/// period.
+/// Other trials end after the faults are over and a period without progress has passed. That period
+/// is at least the story's `quiet` time, and at least twice the longest declared timer. While work
+/// is left, it also covers the thresholds (see About::Timer) and System::wait_for. A broker's
+/// deadline, or a process that has slept through the whole period, can postpone the end. A trial
+/// with many uncaught exceptions ends at once.
 class OwnReferee final : public scenarios::Referee, private sim::StepSink {
 public:
     explicit OwnReferee(const OwnKind& kind) : kind_(kind) {}
@@ -34,7 +35,7 @@ private:
     bool may_end_early(sim::Instant now) const;
     /// Sets `postponed_until_` if a broker's deadline or a sleeping process may yet bring progress.
     void look_for_timers(sim::Instant now) const;
-    /// The sum over all brokers.
+    /// The combined backlog of all brokers, with the latest of their deadlines.
     model::Backlog backlog() const;
 
     const OwnKind& kind_;
@@ -43,7 +44,8 @@ private:
     std::set<Duration> timers_;
     std::size_t messages_ = 0;
     QuietLimits quiet_;
-    /// When a server other than a broker was last polled.
+    /// When a server other than a broker was last polled. A poll is a request that is about no
+    /// message.
     sim::Instant last_other_poll_{};
     /// Polls of such servers that still await a reply, by calling node and operation.
     std::vector<std::pair<sim::NodeId, sim::OperationKind>> open_polls_;

@@ -31,8 +31,8 @@ public:
 
     void add(const PromiseTerms& terms);
     /// Like `add(terms)`, but counts the events called `counted`. If the promise applies to each
-    /// child of a message separately, `of_child` is the event's name in violation reports.
-    /// Otherwise it is empty.
+    /// child of a fanned-out message separately, `of_child` is the event's name in violation
+    /// reports. Otherwise it is empty.
     void add(const PromiseTerms& terms, std::string_view counted, const std::string& of_child);
     /// Adds a promise with a custom checker, `fold`. Unless `event` is empty, the checker gets the
     /// events of that name. For `is_excused`, see PromiseTerms.
@@ -42,7 +42,8 @@ public:
     void add(std::string name, std::string sentence, MessageCheck found);
     /// Checks with the same name make up one promise.
     void add(std::string name, std::string sentence, std::string_view event, EventCheck found);
-    /// The promise that was added last is vacuous unless this returns true in the end.
+    /// The promise that was added last counts as untested (vacuous), not as held, unless
+    /// `was_tested` returns true at the end of the trial.
     void last_is_tested_if(std::function<bool()> was_tested) {
         entries_.back().was_tested = std::move(was_tested);
     }
@@ -56,7 +57,8 @@ public:
     void on_sent(sim::Subject message);
     void on_accepted(const properties::Occurrence& when);
     void on_broker(model::Meaning meaning, const properties::Occurrence& when);
-    /// `value` is the event itself, or null for a row.
+    /// Passes an event to the promises that count or check it. `change` is 1, or -1 if the event is
+    /// undone. `value` is the event object, or null on a table's channel.
     void on_event(Channel channel, const Moment& moment, int change, const void* value);
     void on_exception(const Moment& moment, std::string evidence);
 
@@ -77,7 +79,7 @@ private:
         /// `widen_none_lost` extends it to unpublished messages.
         properties::NoneLost* none_lost = nullptr;
         std::string covering_sentence = {};
-        /// The time or the order in which messages arrive is part of the promise.
+        /// True if the promise depends on when, or in which order, messages arrive.
         bool counts_arrivals = false;
         std::vector<std::pair<Channel, EventCheck>> checks = {};
         EndCheck at_end = {};

@@ -60,7 +60,7 @@ std::string rows_text(const SqlAnswer& answer) {
     return fmt::to_string(fmt::join(rows, ", "));
 }
 
-/// Null for BEGIN, COMMIT and ROLLBACK.
+/// The statement's table. Null for BEGIN, COMMIT and ROLLBACK.
 const database::TableId* table_of(const database::AnyStatement& statement) {
     return std::visit(
         [](const auto& each) -> const database::TableId* {

@@ -57,7 +57,7 @@ redis::Configuration recording_server() {
     return configuration;
 }
 
-/// The operations of Redis::Commands::all that model::Operation lacks.
+/// The request names that Redis::Commands::all registers, in addition to model::Operation's.
 constexpr auto further_operations =
     std::to_array<std::string_view>({"GET", "SET", "INCR", "ZADD", "ZRANGEBYSCORE", "ZREM",
                                      "EVAL claim", "EVAL lease", "XREAD", "XDEL"});

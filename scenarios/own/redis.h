@@ -83,7 +83,7 @@ public:
                                       Duration idle, int count = 1);
     /// XACK
     Outcome<bool> acknowledge(const Group& group, const Entry& entry);
-    /// XADD: returns the id of the new entry.
+    /// XADD: returns the id of the new entry, or "" if the server answered with an error.
     Outcome<std::string> add(const std::string& stream, const Fields& fields);
     /// Copies the entry to `stream` with XADD. Promises count the copy as a dead letter. You must
     /// still acknowledge the original entry afterwards.
@@ -98,7 +98,8 @@ public:
     /// XCLAIM of one entry, if it has been idle for at least `idle`. Empty if it was not claimed.
     Outcome<std::vector<Entry>> claim_entry(const Group& group, const std::string& consumer,
                                             const std::string& id, Duration idle);
-    /// XADD and XACK in one MULTI, so that a crash cannot separate them. Faults call it `EXEC`.
+    /// XADD and XACK in one MULTI, so that a crash cannot separate them. Faults refer to this
+    /// request as `EXEC`.
     Outcome<bool> add_and_acknowledge(const std::string& stream, const Fields& fields,
                                       const Group& group, const Entry& entry);
 
@@ -106,7 +107,8 @@ public:
     //
     // For faults and timelines, a call belongs to the message whose name is its key, or a
     // colon-separated part of its key: `seen:order-1` belongs to `order-1`. Calls on one member of
-    // a sorted set use the member instead of the key.
+    // a sorted set use the member instead of the key. `zrange_by_score`, `hold_leases` and
+    // `read_heads` belong to no message.
 
     /// SET, with PX if you give an expiry.
     Outcome<bool> set(const std::string& key, const std::string& value,
@@ -141,8 +143,9 @@ public:
                         const std::string& stream, const Fields& fields);
 
     /// Takes each lease that is free and renews each that `owner` holds, as one atomic script
-    /// (`EVAL lease`). Returns the fencing token of each, or 0 if another owner holds it. A lease
-    /// keeps its token when it is renewed, and gets a higher one whenever it is taken.
+    /// (`EVAL lease`). Returns the fencing token of each, or 0 if another owner holds it or the
+    /// write fails. A lease keeps its token when it is renewed, and gets a higher one whenever it
+    /// is taken.
     Outcome<std::vector<std::int64_t>> hold_leases(const std::vector<std::string>& keys,
                                                    const std::string& owner, Duration expiry);
 

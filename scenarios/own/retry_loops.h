@@ -23,8 +23,8 @@ public:
     /// See System::limits_attempts_to.
     void set_limit(std::uint32_t attempts) { limit_ = attempts; }
 
-    /// Call this for every step about a message. Returns false if the step is only part of an
-    /// endless retry loop.
+    /// Call this for every step about a message. Returns false if the message is over its attempt
+    /// limit and the step gets it no further, as in an endless retry loop.
     bool is_progress(const sim::Step& step, model::Meaning meaning) {
         return step.at < faults_over_ || is_progress_after_faults(step, meaning);
     }
@@ -44,7 +44,8 @@ private:
     struct Attempts {
         std::uint16_t deliveries = 0;
         std::uint16_t executions = 0;
-        /// The message's last delivery was settled, although it was already over the attempt limit.
+        /// The message's last delivery was acknowledged or dead-lettered, although it was already
+        /// over the attempt limit.
         bool is_settled = false;
 
         void count_delivery() {

@@ -17,10 +17,11 @@
 namespace redeliver {
 
 /// A custom request/reply service on its own node, such as a payment API or a mail server. Faults
-/// can be injected before and after each reply, and between the events that its handlers record.
+/// can be injected before and after it handles a request, and at the requests and `work` calls of
+/// its handlers.
 ///
 /// Requests and replies are plain structs. The first string field of a request names the message
-/// that the request is about.
+/// that the request is about, unless you define `std::string about(const Request&)`.
 template <class Request, class Reply>
 class Server {
 public:

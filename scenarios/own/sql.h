@@ -9,8 +9,8 @@
 #include "model/database/statements/statements.h"
 
 /// Parses the subset of SQL that the database model supports: CREATE TABLE, transactions, and
-/// INSERT, SELECT, UPDATE and DELETE on one table. Anything else throws a std::logic_error that
-/// explains the problem, so unsupported SQL is never misread.
+/// INSERT, SELECT, UPDATE and DELETE on one table. Other syntax throws a std::logic_error that
+/// explains the problem.
 namespace redeliver::own {
 
 /// The properties of a column that the model's Schema does not store.

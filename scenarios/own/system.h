@@ -97,7 +97,7 @@ struct PromiseTerms {
         in_time,
         before_settling,
         deserved_dead_letters,
-        // These count only the messages that were accepted.
+        // These require an effect only for messages that were accepted or published.
         accepted_at_least_one,
         accepted_exactly_one,
         between
@@ -135,8 +135,8 @@ struct About {
         threshold,  ///< As for a session timeout. A trial waits for it only while work is left.
         no          ///< Affects neither pauses nor waiting, as for a retention or a work time.
     } timer = Timer::yes;
-    /// `explain` suggests a change to a setting only if its role is `choice`. A setting for the
-    /// time that work takes always has the role `load`.
+    /// `explain` suggests a change to a setting only if its role is `choice`. A distribution always
+    /// has the role `load`. For a name that ends in `work_time`, `load` replaces `choice`.
     enum class Role : std::uint8_t { choice, load, limit_of_promise } role = Role::choice;
     /// The value that turns this safeguard off, such as `none`. `run` tries it, and reports if a
     /// story depends on the default. If no setting of the system has such a value, each setting's
@@ -303,7 +303,7 @@ protected:
     Duration setting(std::string_view name, Duration usual, const About& about = {});
     int setting(std::string_view name, int usual, const About& about = {});
     /// Declares a setting for how long work takes. Stories can give a duration, a distribution or a
-    /// table.
+    /// table of measured durations.
     Distribution setting(std::string_view name, const Distribution& usual, const About& about = {});
     /// Declares a setting whose value is one of `words`.
     std::string setting(std::string_view name, std::string_view usual,
@@ -320,17 +320,19 @@ protected:
 
     /// Declares the most attempts that a message can need, under any setting. If a message gets
     /// more after the faults are over, it counts as retried forever, and the trial stops waiting
-    /// for it. The default is 1,000, or 100 for a message that crashes its worker.
+    /// for it. The default is 1,000, or 100 for a message that crashes its worker. A flaky message
+    /// gets 255 more.
     void limits_attempts_to(int attempts);
     /// Declares that the workers handle `at_a_time` messages in parallel, each in `mean_work_time`.
-    /// `run` and `sweep` warn if messages arrive faster than that, and suggest raising `setting`.
+    /// `run`, `explore` and `sweep` warn if messages arrive faster than that, and suggest raising
+    /// `setting`.
     void has_capacity(int at_a_time, Duration mean_work_time, std::string setting);
 
     // ------------------------------------------------------------------ incoming messages
 
-    /// Declares one incoming message. An actor called `outside` calls `send` when the message is
-    /// due, unless the trial leaves the message out. `about` is the name by which events refer to
-    /// the message, such as `o-1`.
+    /// Declares one incoming message. A node called `outside` calls `send` when the message is due,
+    /// unless the trial leaves the message out. `about` is the name by which events refer to the
+    /// message, such as `o-1`.
     void message(const std::string& about, std::function<void()> send);
     /// Takes the messages from the story's `workload`. Use either this or `message`, not both. Each
     /// message is named `prefix` plus a number. `send` is called at the message's arrival time, or
@@ -409,7 +411,7 @@ protected:
     void counts_as_accepted(std::string_view table);
 
     /// The overloads below make the same promises as the templates above, but count the rows in a
-    /// database table instead of events.
+    /// database table instead of events. A row that is deleted or lost no longer counts.
     void at_most_once(std::string_view table) {
         promise_rows(own::PromiseTerms::Wants::at_most_one, table);
     }

@@ -91,10 +91,10 @@ public:
     const Declared& declared() const { return known_ != nullptr ? *known_ : declared_; }
     bool is_declaring() const { return known_ == nullptr; }
 
-    // For the system and its parts.
+    // For the System, and for its brokers and stores.
 
-    /// Runs the user's code. An uncaught exception kills the process, as it would in production,
-    /// and violates the promise `nobody_throws`, which every system has.
+    /// Runs the user's code. An uncaught exception crashes the process's node, as it would in
+    /// production, and violates the promise `nobody_throws`, which every system has.
     void run(sim::Process& self, const std::function<void()>& body);
     /// Starts another process on the caller's node, and passes `body` to `run` there.
     static void spawn(std::function<void()> body);
@@ -113,7 +113,7 @@ public:
     /// The longest replica lag among this trial's planned failovers of `server`.
     Duration longest_lag(std::string_view server) const;
     void declare(DeclaredSetting setting) { declared_.settings.push_back(std::move(setting)); }
-    /// Null if the setting has its default.
+    /// The setting's value in this trial, as text. Null if the setting has its default.
     const std::string* value_of(std::string_view setting) const;
     const Distribution& distribution_of(std::string_view setting) const;
     void declare_capacity(scenarios::Capacity capacity) {
@@ -165,11 +165,12 @@ public:
     /// Like `note`, for an event that is stored as raw bytes. Also passes `value` to the promises.
     void store(const EventKind& kind, MessageId about, model::Stored stored, const void* value);
     void note_decision(std::string_view setting, MessageId about);
-    /// The subject with this name, or Subject::none if there is no name.
+    /// The id for this name, usually a message's (see World::subject). Subject::none for no name.
     sim::Subject subject(const std::optional<std::string>& about) {
         return about ? world_.subject(*about) : sim::Subject::none;
     }
-    /// The message of this name, if there is one.
+    /// The message of this name, if any. With a workload, this checks only that the name is the
+    /// workload's prefix plus a number, not that the trial has that message.
     std::optional<sim::Subject> message(std::string_view about) const;
     /// Passes a row change to the promises. The caller has already recorded it, at `moment`.
     void note_row(std::size_t table, RowChange change, const Moment& moment);
@@ -237,7 +238,7 @@ private:
     std::set<std::string> contents_;                           // Known contents of named messages.
     std::string sender_{outside};
     std::function<void()> send_workload_;
-    std::uint32_t series_ = 0;  // The workload series.
+    std::uint32_t series_ = 0;  // The sim::Series of the workload's message ids.
     ArrivalFeed arrivals_;
     Duration longest_own_work_{};
     RetryLoops retry_loops_{arrivals_, world_.injector().repair_time()};

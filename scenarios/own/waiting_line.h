@@ -12,8 +12,8 @@ namespace redeliver::own {
 /// removed from the queue.
 class WaitingLine {
 public:
-    /// Blocks until this process is woken. A dying process returns at once, so a loop around this
-    /// call must check `is_dying()`.
+    /// Blocks until this process is woken. A killed process that is unwinding returns at once, so a
+    /// loop around this call must check `is_dying()`.
     void wait() {
         wait_with([](sim::Process& self) { self.wait_until_signalled(); });
     }
