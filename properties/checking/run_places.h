@@ -11,9 +11,10 @@
 
 namespace redeliver::properties {
 
-/// Storage that several RunTables share. It has one row of bytes per run, and each table owns a
-/// part of every row. A "place" is the index of a row. The observers of a step all access the same
-/// run, so the last row found is cached. Old rows are packed (compressed) to save memory.
+/// Storage that several RunTables share. It has one row of bytes per run (a chat message), and each
+/// table owns a part of every row. A "place" is the index of a row. The observers of a step all
+/// access the same run, so the last row found is cached. Old rows are packed (compressed) to save
+/// memory.
 class RunPlaces {
 public:
     using Part = sim::PackedPage::Part;

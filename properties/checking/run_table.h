@@ -14,8 +14,8 @@
 
 namespace redeliver::properties {
 
-/// A table with one value per run. Access takes constant time, and the order of iteration is
-/// deterministic, because it depends on no hash.
+/// A table with one value per run (a chat message, such as `run-6`). Access takes constant time,
+/// and the order of iteration is deterministic, because it depends on no hash.
 template <class T>
 class RunTable {
     static_assert(std::is_trivially_copyable_v<T> && alignof(T) <= alignof(std::uint64_t));
@@ -61,7 +61,8 @@ public:
         return static_cast<std::uint32_t>(most);
     }
 
-    /// Visits every run that may have a value, in the order of their numbers.
+    /// Visits every run that may have a value: first `run-1`, `run-2` and so on, and then the ids
+    /// that retries added, such as `run-6b`.
     template <class Visit>
     void for_each_run(Visit visit) const {
         for_each_place([&](sim::Subject run, std::uint32_t) { visit(run); });

@@ -51,7 +51,8 @@ public:
     std::uint64_t lag() const { return curve_.last(); }
     const LagCurve& curve() const { return curve_; }
     bool has_messages() const { return last_new_.has_value(); }
-    /// The time from the last new message until the lag fell to 0 for good. Nothing if it has not.
+    /// The time from the last new message until the lag fell to 0 for good. Returns nothing if the
+    /// lag is still above 0, or if no message was published.
     std::optional<sim::Duration> drain_time() const;
 
 private:

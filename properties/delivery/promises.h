@@ -95,8 +95,8 @@ private:
     const Inputs* covered_ = nullptr;
 };
 
-/// Every accepted message has its first effect between `earliest` and `latest` after it was sent,
-/// or is dead-lettered.
+/// A message's first effect comes between `earliest` and `latest` after it was sent. Every message
+/// that was published or accepted must have an effect, or be dead-lettered.
 class DoneBetween final : public Completion {
 public:
     DoneBetween(const Inputs& inputs, sim::Duration earliest, sim::Duration latest,

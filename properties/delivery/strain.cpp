@@ -106,7 +106,8 @@ void DeliveryMeter::crashed(const sim::Step& step) {
 Strain DeliveryMeter::conclude() {
     for (std::size_t left = 0; left < left_at_.size(); ++left) strain_.recoveries.add_unanswered();
     strain_.add(lag_);
-    // A system that records its work already reports repeated work in its outcomes.
+    // A system that records `WorkStarted` steps reports repeated work in `Outcomes::worked_twice`
+    // instead.
     if (std::exchange(shows_work_, false)) strain_.given_again = 0;
     return std::exchange(strain_, {});
 }

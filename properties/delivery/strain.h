@@ -19,8 +19,8 @@ struct Strain {
     std::uint64_t interrupted = 0;
     /// How long each interrupted message waited until a worker resumed it.
     Waits recoveries;
-    /// The number of redelivered messages. Only set for a system that records no steps for its
-    /// work.
+    /// The number of redelivered messages. Zero if the trial has `WorkStarted` steps: see
+    /// `Outcomes::worked_twice` instead.
     std::uint64_t given_again = 0;
     /// Redeliveries: every delivery of a published copy except its first.
     std::uint64_t repeated_deliveries = 0;

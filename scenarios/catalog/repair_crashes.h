@@ -7,8 +7,8 @@
 namespace redeliver::scenarios {
 
 /// For a built-in story that is suggested as a fix, returns the result of injecting a crash at
-/// every step. The text is `survives a crash at every step`, or describes a crash that breaks the
-/// story. Returns nothing for other stories.
+/// every step. The text starts with `survives a crash at every step`, or describes a crash that
+/// breaks the story. Returns nothing for other stories.
 ///
 /// Some of these searches take minutes, so repair_crashes.json stores their results.
 /// tests/advice/repair_crashes.py writes and checks that file.

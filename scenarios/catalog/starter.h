@@ -6,11 +6,12 @@
 
 namespace redeliver::scenarios {
 
-/// Returns the text of a small starter story, for a user to edit. It lists the important settings
-/// with their defaults, each with a comment that gives its meaning and allowed values.
+/// Returns the text of a small starter story, for a user to edit. It lists the important settings,
+/// mostly with their defaults, and explains them in comments.
 ///
-/// For the chat system, that is a selection of its settings. For any other system, it is all
-/// declared settings, plus the faults and promises of the system's default story.
+/// For the chat system, that is a selection of its settings. A pipeline has a fixed text, from
+/// `SystemKind::starter`. Other systems get all their declared settings, plus the faults and
+/// promises of their default story.
 std::string starter_story(const std::string& name, const SystemKind& system);
 
 }  // namespace redeliver::scenarios

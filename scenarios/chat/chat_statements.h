@@ -6,8 +6,8 @@
 
 namespace redeliver::scenarios {
 
-/// The SQL statements that the chat system sends for every message. They are prepared once and
-/// shared by all clients. See DatabaseClient for what each does.
+/// The SQL statements that the chat system sends most often. They are prepared once and shared by
+/// all clients. See DatabaseClient for what each does.
 struct ChatStatements {
     using Prepared = model::database::Prepared;
 

@@ -43,9 +43,9 @@ public:
     /// Makes the trial append to `told` each run id that is returned to a user.
     void note_told(std::vector<sim::Subject>& told) { stage_.told = &told; }
 
-    /// For each server, how far back in time a fault of the plan can make it lose data. The server
-    /// must keep enough history to undo that much, and needs nothing else from the plan. A field is
-    /// empty if no fault makes that server lose data.
+    /// For each server, the longest replica lag among the plan's failovers. The server must keep
+    /// enough history to undo that much. A field is zero if the server only crashes, and empty if
+    /// the plan neither crashes it nor fails it over.
     struct Losses {
         std::optional<Duration> broker;
         std::optional<Duration> database;

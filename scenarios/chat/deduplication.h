@@ -13,8 +13,8 @@
 
 namespace redeliver::scenarios {
 
-/// Whether an entry is delivered for the first time. Only a redelivered entry can be treated as
-/// poison, or can have been left behind by a crashed worker.
+/// Whether an entry is delivered for the first time. With `again`, the entry was claimed or read
+/// again, so a crashed worker may have left it behind.
 enum class Delivery : std::uint8_t { first, again };
 
 /// The decision whether a worker should process a run that it has received.
@@ -72,7 +72,7 @@ protected:
     /// Whether the reply is discarded when the status UPDATE matches no row.
     virtual bool checks_affected_rows() const { return true; }
     /// Called when the UPDATE to `done` matched no row. Returns whether the run is already
-    /// finished.
+    /// finished. The default assumes that it is.
     virtual bool is_settled(sim::Subject) { return true; }
 
     virtual bool insert(const DatabaseClient::Message& reply);

@@ -18,7 +18,8 @@ inline constexpr std::string_view restart_renamed = "restart under a new name";
 
 /// Returns the command that makes a user resubmit all its earlier messages, `times` times at once.
 std::string submit_again(std::uint32_t times);
-/// Parses a command made by `submit_again` and returns its count, or nothing for any other text.
+/// Parses a command made by `submit_again` and returns its count. Returns nothing for any other
+/// text, and for a count outside 1 to 8.
 std::optional<std::uint32_t> resubmissions_in(std::string_view words);
 
 extern const model::OrderInfo of_users;

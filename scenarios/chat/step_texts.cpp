@@ -259,7 +259,7 @@ std::string leased_sentence(const StepContext& context) {
     return fmt::format("{} asks for the lease of {}: {}", line.who, context.subject(), line.detail);
 }
 
-/// Describes data that a server lost, as in `redis forgets run-2: the entry is gone`.
+/// Describes data that the database lost, as in `postgres forgets run-2: the row is gone`.
 std::string forgot_sentence(const StepContext& context) {
     const std::string run = context.subject();
     return fmt::format("{} forgets{}: {}", context.who(), run.empty() ? "" : " " + run,

@@ -13,8 +13,8 @@ namespace redeliver::scenarios {
 namespace {
 
 /// Returns the worker's consumer name. With a stable name, a restarted worker finds the pending
-/// entries of its previous process. With a random name, it does not. A deployment always changes
-/// the name.
+/// entries of its previous process. With a random name, it does not. Even a stable name changes
+/// when a `deploy` fault replaces the worker.
 std::string consumer_name(const sim::Process& self, const Stage& stage) {
     const auto node = static_cast<std::size_t>(self.node());
     const std::uint32_t deployments = node < stage.deployments.size() ? stage.deployments[node] : 0;

@@ -126,8 +126,7 @@ private:
         while (transactions_->init_transactions() != kafka::Error::none) System::sleep_for(1s);
     }
 
-    /// Runs the local database transaction. Returns `unknown` if the reply to COMMIT does not
-    /// arrive.
+    /// Runs the local database transaction. Returns `unknown` if COMMIT gets an error or no reply.
     TransactionState store(const Event& event) {
         const Operation& operation = event.operation;
         const std::string order = system_.name_of(event.order);

@@ -102,8 +102,9 @@ private:
     static constexpr std::string_view insert_status =
         "INSERT INTO order_status VALUES ($1, $2, $3) ON CONFLICT DO NOTHING";
 
-    /// Simulates the work, and returns false if it fails. An ordinary order only sleeps and records
-    /// no work steps, so that saved cases, which lack those steps, still replay.
+    /// Simulates the work, and returns false if it fails. For a healthy order without a work time
+    /// of its own, it only sleeps and records no work steps. Saved trials lack those steps, and
+    /// must still replay.
     bool work_on(MessageId order) {
         if (!system_.is_ordinary(order) && !system_.declined.contains(order))
             return system_.work_or_fail(order, settings_.work_time);
@@ -145,7 +146,8 @@ private:
     /// Detects a duplicate and changes the stock in one transaction.
     Result apply(const Event& event, const std::string& key) {
         const std::string order = system_.name_of(event.order);
-        // An explanation should point at the step where the setting makes a difference.
+        // Record the setting `deduplication` only where it can cause a violation, because the
+        // explanation of a failure points at that step.
         const bool is_decisive = settings_.deduplication.starts_with("conditional_update")
                                      ? event.operation.version == refunded.version
                                      : settings_.deduplication != "inbox";
@@ -256,7 +258,7 @@ private:
 void run_stock_service(Checkout& system) {
     StockService stock(system);
     if (system.kafka) consume_from_kafka(*system.kafka, stock);
-    // RocketMQ retries a failed message 10 s later, so the next one overtakes it.
+    // RocketMQ first retries a failed message 10 s later, so later messages can overtake it.
     system.rocketmq->consumer({.group = "stock"}).listen([&](const rocketmq::Received& message) {
         return stock.handle({message.message, operation_named(message.body)}, message.message_id);
     });

@@ -54,7 +54,8 @@ About length_of(std::string_view says, Duration least, Duration most,
     return {.says = says, .least = least.count(), .most = most.count(), .timer = timer};
 }
 
-/// Describes a duration setting that is part of the situation, and is never suggested as a fix.
+/// Describes a duration setting that defines the load or a promise's limit. Changing it is never
+/// suggested as a fix.
 About given(std::string_view says, Duration least, About::Role role = About::Role::load) {
     About about = length_of(says, least, 24h);
     about.role = role;
@@ -111,7 +112,7 @@ private:
     Settings settings_ = read_settings();
     std::unique_ptr<Mechanism> mechanism_ =
         make_mechanism({*this, settings_, [this](MessageId id) { return run_task(id); }});
-    /// No fault is injected into this node, so it has the exact time.
+    /// The customer's node, which pays orders and records when each task is due.
     sim::NodeId customer_ = add_node(*this, {.name = "customer"}, model::Role::user);
     std::map<MessageId, Entry> entries_;
     std::size_t undone_ = 0;
@@ -133,7 +134,7 @@ Delays::Delays() {
     wait_for(settings_.work_time.longest());
     if (settings_.mechanism != "wheel")
         has_capacity(settings_.workers, settings_.work_time.mean(), "workers");
-    limits_attempts_to(30);  // RocketMQ gives up after 17, and the others never do.
+    limits_attempts_to(30);  // RocketMQ makes at most 17 attempts. The others have no limit.
     delays_work_by(std::max(settings_.cancel_after, settings_.remind_after) +
                    settings_.max_lateness);
     world().recorder().add_sink(*this, sim::kinds_of<sim::Sent>);

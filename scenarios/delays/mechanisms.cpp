@@ -93,7 +93,7 @@ public:
             app_.system.decided("mechanism", task.id);
             if (app_.settings.mechanism == "rocketmq_timer")
                 message.deliver_at = task.due;
-            else  // The first level that is at least as long as the delay.
+            else  // The first level that is at least as long as the delay, or else the last level.
                 message.delay_level = rocketmq::delay_level_for(task.delay - 1us);
             return producer.send(task.id, message) == rocketmq::SendStatus::ok;
         };
@@ -195,7 +195,7 @@ public:
 private:
     static std::int64_t now_ms() { return System::now().time_since_epoch() / 1ms; }
 
-    /// Returns true if another task may be due.
+    /// Tries to claim and run one due task. Returns true if the caller should poll again at once.
     bool poll(RedisClient& client, const std::function<bool(MessageId)>& run) {
         const auto due = client.zrange_by_score("tasks", now_ms());
         if (!due.arrived() || due->empty()) return false;
@@ -286,7 +286,8 @@ public:
     }
 
 private:
-    /// The row lock is the claim. It ends with the transaction, also if the worker crashes.
+    /// Runs and deletes one due task, and returns true on success. Unless `lock` is `none`, the row
+    /// lock claims the task until the transaction ends or the worker crashes.
     bool poll(DatabaseClient& client) {
         const WallTime began = System::now();
         const auto due = client.query(select_, {microseconds_of(began)});
@@ -317,7 +318,7 @@ public:
     explicit InWheel(Application app) : app_(std::move(app)) {}
 
     Schedule scheduler() override {
-        // Only the shop's processes own this memory, so a crash really destroys it.
+        // Only the shop's processes hold this shared_ptr, so a crash of the shop frees the wheel.
         const auto memory = std::make_shared<Memory>(TimingWheel(
             app_.settings.tick, static_cast<std::size_t>(app_.settings.slots), trial_time()));
         memory_ = memory;

@@ -8,7 +8,7 @@
 
 namespace redeliver::scenarios::json {
 
-/// The names that are valid in a story's faults: the system's nodes and the workload's runs.
+/// The names that are valid in a story's faults: the system's nodes and the workload's messages.
 class FaultTargetNames {
 public:
     /// `last_message` is the highest message number of the workload.
@@ -26,13 +26,13 @@ public:
     /// Valid far ends of a network partition: nodes, and `*` for all other nodes.
     const Vocabulary& far_ends() const { return far_ends_; }
     const Vocabulary& nodes() const { return nodes_; }
-    /// Nodes that can fail over.
+    /// The server nodes. The target of a failover must be one of them.
     const Vocabulary& servers() const { return servers_; }
     const Vocabulary& operations() const { return operations_; }
     const std::vector<HandlerStep>& handler_steps() const { return handler_steps_; }
-    /// Whether `text` is a valid subject of a fault. In the chat system, that is a node, or a run
-    /// id such as `run-6` or `run-6b` of an existing message. Other systems name their messages
-    /// freely, so any text is accepted.
+    /// Whether `text` is a valid `subject` of a fault, which says what its step is about. In the
+    /// chat system, that is a node, or a run id such as `run-6` or `run-6b` of an existing message.
+    /// Other systems name their messages freely, so any text is accepted.
     bool is_subject(std::string_view text) const;
     std::uint64_t last_message() const { return last_message_; }
 

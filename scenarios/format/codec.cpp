@@ -98,8 +98,8 @@ std::variant<Scenario, Case> read_story_or_case(std::string_view text, std::stri
 
 std::string write_case(const Case& recorded) {
     Case copy = recorded;
-    // If `until` and `start_until` are equivalent for this case, write `until`, so that the file
-    // stays in case format 1.
+    // If `until` and `start_until` are equivalent for this saved trial, write `until`, which older
+    // versions of redeliver can read too.
     if (Faults& faults = copy.scenario.faults;
         copy.ends_faults_in_time && faults.random.empty() && !faults.until)
         std::swap(faults.until, faults.start_until);

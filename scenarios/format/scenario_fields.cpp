@@ -130,8 +130,8 @@ void expectation_fields(Fields& in, Expectations& expect, const SystemKind& syst
     in.word("excuse", expect.excuse);
     const auto has_unreached =
         expect.unreached.empty() ? Fields::Presence::absent : Fields::Presence::present;
-    // `unreached` accepts any text. A fix can move a step, so an unknown path only causes a
-    // warning.
+    // `unreached` lists the paths of handler steps that need not run. It accepts any text: a
+    // suggested fix can move a step, so an unknown path only causes a warning.
     constexpr std::size_t longest_path = 500;
     if (!system.coverage_points().empty() &&
         in.has("unreached", has_unreached) == Fields::Presence::present)

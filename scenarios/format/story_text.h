@@ -10,15 +10,17 @@
 /// All functions drop comments, and throw BadInput for invalid input.
 namespace redeliver::scenarios {
 
-/// Returns the text with these `--set` arguments applied. Omitted defaults stay omitted.
+/// Returns the text with these `--set` arguments applied. Omitted defaults stay omitted, unless the
+/// short text would be invalid or mean something else. Then every default is written.
 std::string text_with_settings(std::string_view text, const std::vector<std::string>& settings);
 
-/// Returns the text with the changes that make it describe `after`. Omitted defaults stay omitted.
+/// Returns the text with the changes that make it describe `after`. Omitted defaults are handled as
+/// in `text_with_settings`.
 std::string text_changed_to(std::string_view text, const Scenario& after);
 
-/// Prepares a story for editing: the result expects all its promises to hold, including those that
-/// the original was written to break. Expected totals and rare paths are removed, because they
-/// describe the design before the edit.
+/// Prepares a story for editing: the result also expects the promises to hold that the original was
+/// written to break. Expected totals and rare paths are removed, because they describe the design
+/// before the edit.
 std::string text_to_edit(std::string_view text);
 
 }  // namespace redeliver::scenarios

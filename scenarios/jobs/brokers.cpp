@@ -1,5 +1,4 @@
-// An adapter for each of the six brokers. Each implements four calls: send, take, acknowledge and
-// give back.
+// An adapter for each of the six brokers. See `Broker` and `Delivery` in jobs.h for the interface.
 
 #include <algorithm>
 #include <chrono>
@@ -131,7 +130,7 @@ private:
     Kafka kafka_;
 };
 
-/// RabbitMQ: a job that fails gets a basic.nack.
+/// RabbitMQ: a job that fails gets a basic.nack, except with `ack=auto`.
 class OnRabbitMq final : public Broker {
 public:
     OnRabbitMq(System& system, const Settings& settings)
@@ -209,7 +208,8 @@ private:
     RabbitMq rabbit_;
 };
 
-/// SQS: a job that fails stays in flight until its visibility timeout ends.
+/// SQS: a job that fails stays in flight until its visibility timeout ends. With the setting
+/// `release`, it becomes visible at once.
 class OnSqs final : public Broker {
 public:
     OnSqs(System& system, const Settings& settings)
@@ -307,7 +307,7 @@ private:
     RocketMq rocket_;
 };
 
-/// Pulsar: a job that fails gets a negative acknowledgement.
+/// Pulsar: a job that fails gets a negative acknowledgement, except with `retry_in_place`.
 class OnPulsar final : public Broker {
 public:
     OnPulsar(System& system, const Settings& settings)

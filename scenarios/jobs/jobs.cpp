@@ -36,7 +36,8 @@ About length_of(std::string_view says, std::int64_t least) {
     return {.says = says, .least = least, .timer = About::Timer::no};
 }
 
-/// Describes a duration setting that is part of the situation, and is never suggested as a fix.
+/// Describes a duration setting that defines what is tested, such as a disk stall. Changing it is
+/// never suggested as a fix.
 About given(std::string_view says) {
     return {.says = says, .least = 0, .timer = About::Timer::no, .role = About::Role::load};
 }

@@ -22,7 +22,8 @@ struct Delivery {
     MessageId job = MessageId::none;
     /// Returns false if the worker learns that the acknowledgement has failed.
     std::function<bool()> acknowledge = {};
-    /// Asks for another attempt, in the way that is usual with this broker.
+    /// Reports a failed attempt, for example with basic.nack. With Redis, it does nothing, and the
+    /// job stays pending.
     std::function<void()> give_back = [] {};
     /// Publishes the job as a dead letter, and acknowledges it. Only Pulsar's worker has this.
     std::function<void()> dead_letter = {};
@@ -34,14 +35,15 @@ class Broker {
 public:
     /// Returns false if the job must be sent again.
     using Send = std::function<bool(const Arrival&)>;
-    /// Waits a limited time for a job. Returns nothing if none has arrived.
+    /// Waits for a job. With RabbitMQ and Pulsar, the wait has no time limit. If this returns
+    /// nothing, call it again.
     using Take = std::function<std::optional<Delivery>()>;
 
     virtual ~Broker() = default;
     virtual Send sender() = 0;
     virtual Take consumer(const std::string& name) = 0;
-    /// The longest timer of the broker or its client that the system's settings do not already
-    /// cover. A trial with a backlog must be allowed to make no progress for this long.
+    /// Extra time for which a trial with a backlog may make no progress, because it waits for a
+    /// timer of this broker, such as Pulsar's redelivery delay.
     virtual Duration longest_wait() const { return {}; }
 };
 

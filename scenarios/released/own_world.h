@@ -57,7 +57,8 @@ private:
 /// Returns the run in the field `runId` of a stream entry, or `Subject::none` if it names no run.
 sim::Subject run_in(const BrokerClient::Entry& entry);
 
-/// A user-defined kind of step, without a payload. There is room for a dozen such kinds.
+/// A user-defined kind of step, without a payload. Number your kinds from 0. A number that is too
+/// high does not compile.
 template <sim::StepKind number>
 struct OwnStep {
     static constexpr sim::StepKind kind = model::last_kind + 1 + number;

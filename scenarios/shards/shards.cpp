@@ -95,7 +95,8 @@ public:
         wait_for(work_time_.longest() + first_work_time_.longest());
         has_capacity(is_sharded_ ? std::min(workers_, shards_) : workers_, work_time_.mean(),
                      "workers");
-        // The workers have no retry limit: they retry a failing update forever.
+        // The workers have no retry limit. After 30 attempts, the trial counts an update as retried
+        // forever.
         limits_attempts_to(30);
 
         counts_as<Written>("profiles");
@@ -241,7 +242,7 @@ private:
             "UPDATE fences SET token = $2, since = $3 WHERE shard = $1 AND token <= $2",
             {lease.shard, lease.token, head.about()});
         if (!succeeded(answer)) return Result::failed;
-        // The old owner could write until this moment, so the head may be out of date.
+        // The old owner could write until this moment, so read the stream's first entry again.
         return answer->affected == 1 ? Result::read_again : Result::fenced_off;
     }
 
@@ -250,7 +251,7 @@ private:
         if (!work_on(id_of(entry))) return Result::failed;
         const std::string user(entry["user"]);
         const std::int64_t version = std::stoll(std::string(entry["version"]));
-        // The model has no upsert, so a DELETE and an INSERT replace the row.
+        // The simulated database has no upsert, so a DELETE and an INSERT replace the row.
         const bool is_replaced =
             succeeded(database.query("BEGIN")) &&
             succeeded(
@@ -349,7 +350,8 @@ private:
         *this,
         "CREATE TABLE profiles (user_id text PRIMARY KEY, last_update text, version bigint);"
         "CREATE TABLE fences (shard bigint PRIMARY KEY, token bigint, since text)"};
-    /// The version that the gateway has given each update. Like a file, this survives its crashes.
+    /// The version that the gateway has given each update. The map survives the gateway's crashes,
+    /// as a file would.
     std::map<MessageId, std::size_t> versions_;
 
     // Only the promises and the counters read these two. They do not affect what any actor does.

@@ -53,7 +53,7 @@ private:
              const SystemKind* system) {
         for (const FaultInfo& info : faults) {
             Row& row = by_kind.at(static_cast<std::size_t>(info.kind));
-            // Already added for another system that has the same part.
+            // Skip a fault that another system with the same broker or database has added.
             if (row.info == &info) continue;
             refuse_clash(info, row.info, kinds);
             row = {&info, part, system};

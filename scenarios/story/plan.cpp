@@ -60,7 +60,7 @@ std::vector<Ranked> choose(const Choices& choices, Label label, std::uint32_t me
 }  // namespace
 
 /// Generates the random faults of a plan. It places them at random times, or at the operations in
-/// `book`, which lists those of a baseline trial.
+/// `book`: the requests and the work of a baseline trial.
 class FaultDraws {
 public:
     FaultDraws(const Scenario& scenario, const AddressBook& book)
@@ -103,8 +103,8 @@ public:
         return drawn;
     }
 
-    /// Returns the phases at which this kind can be injected: `instant`, and each injection point
-    /// that has a matching operation in the baseline trial.
+    /// Returns the phases at which this kind can be injected, such as `before_send` or `instant`.
+    /// An injection point is left out if the baseline trial has no matching operation.
     std::vector<Phase> phases_of(FaultKind kind) const {
         std::vector<Phase> places;
         for (const Phase place : info_of(kind).phases)
@@ -333,8 +333,8 @@ private:
     }
 
     /// Chooses a random operation that satisfies `wanted`. Three times out of four, only operations
-    /// on a message are considered, because polls are numerous and all alike. Operations after the
-    /// fault window are excluded, because a fault there would never fire.
+    /// on a message are considered, because polls for new messages are numerous and all alike.
+    /// Operations after the fault window are excluded, because a fault there would never fire.
     template <class Wanted>
     const AddressEntry* pick(FaultKind kind, Phase place, const Draws& draws, Wanted wanted) const {
         const auto [known, is_new] = candidates_.try_emplace({kind, place});

@@ -123,9 +123,9 @@ public:
     /// How many of the plan's messages have been submitted so far.
     virtual std::uint64_t submitted() const = 0;
     virtual Judged judge(const Scenario& scenario, sim::Ending ending) = 0;
-    /// A cheaper form of `judge`, with the verdicts and the rare paths. It includes the outcomes
-    /// only if a promise is violated by something missing at the end. A search then needs to know
-    /// whether a user has lost a message.
+    /// Like `judge`, but an override may save time by returning only the verdicts and the rare
+    /// paths. If a promise is violated by something missing at the end, it must return the outcomes
+    /// too, because a search then needs to know whether a user has lost a message.
     virtual Judged judge_promises(const Scenario& scenario, sim::Ending ending) {
         return judge(scenario, ending);
     }
@@ -150,7 +150,7 @@ struct Setting {
     std::string usual;    ///< The default value, such as `abandoned_first`.
     std::string allowed;  ///< The allowed values: `1 to 10000`, `a duration`, or a list of words.
     std::string meaning;
-    /// Values that model mistakes of real systems. They are never suggested as a fix.
+    /// Values that are never suggested as a fix. Most of them model mistakes of real systems.
     std::vector<std::string> mistakes;
     /// The value that turns the feature off, such as no unique key or no republisher.
     std::optional<std::string> without;
@@ -233,7 +233,8 @@ struct WordSetting {
 /// A summary of what happened to one message, shown on a trial's HTML page.
 struct MessageLife {
     std::string name;
-    /// The message's original id. Differs from `name` if a retry got a new id.
+    /// The message's original id. Differs from `name` if a retry got a new id. Only the chat system
+    /// sets it.
     std::string first_name;
     std::uint32_t key = 0;
     std::string content = {};
@@ -245,8 +246,8 @@ struct MessageLife {
     std::map<std::string, std::uint32_t> counts = {};  ///< `deliveries`, `executions`, …
 };
 
-/// Describes one kind of system, such as chat or jobs, and creates its trials. Each kind has one
-/// such object, which lives as long as the program.
+/// Describes one kind of system, such as chat or jobs, and creates its trials. Each such object
+/// lives as long as the program. Every distinct pipeline design has its own.
 class SystemKind {
 public:
     virtual ~SystemKind() = default;
@@ -265,12 +266,12 @@ public:
 
     /// The kinds of broker and database that the system uses.
     virtual std::span<const model::PartInfo* const> parts() const = 0;
-    /// The kinds of step of the system and of its parts.
+    /// The kinds of step of the system and of its brokers and databases.
     virtual const model::StepTable& steps() const = 0;
-    /// The kinds of step that count as activity. Random faults are placed no later than the last
-    /// such step.
+    /// The kinds of step that count as activity. Unless the workload has `arrivals`, the time of a
+    /// random fault is chosen up to the last such step of the baseline trial.
     virtual sim::KindMask activity() const { return sim::kinds_of<sim::Sent, model::WorkStarted>; }
-    /// The system's own faults, beyond those of the engine and of its parts.
+    /// The system's own faults, beyond those of the engine and of its brokers and databases.
     virtual std::span<const FaultInfo> faults() const { return {}; }
     /// The stream, group and table that injected admin commands act on.
     virtual model::AdminTargets admin_targets() const { return {}; }
@@ -279,8 +280,8 @@ public:
 
     /// The system's nodes, in the order of their ids.
     virtual std::vector<Member> members(const Scenario& scenario) const = 0;
-    /// The selectors of all its parts. A selector, such as `leader`, is a fault target that is
-    /// resolved to a node when the fault fires.
+    /// The selectors of the system's brokers and databases. A selector, such as `leader`, is a
+    /// fault target that is resolved to a node when the fault fires.
     virtual std::vector<std::string> selectors(const Scenario&) const { return {}; }
     /// The names of the operations that actors can perform, indexed by operation number.
     virtual std::vector<std::string> operations(const Scenario& scenario) const = 0;
@@ -310,7 +311,8 @@ public:
     virtual std::vector<std::string> warnings() const { return {}; }
     /// Whether the system checks this promise on its own, in addition to those in the story.
     virtual bool is_implied(std::string_view /*promise*/) const { return false; }
-    /// The operations that can race, because the messages of one session share their rows.
+    /// The operations, such as `UPDATE orders`, in which two messages of one session can race
+    /// because they use the same row or lock.
     virtual std::vector<std::string> shared_operations() const { return {}; }
     /// The keys that a story sets and that mean nothing to this system, such as `workload.flaky`.
     virtual std::vector<std::string> ignored_keys(const Scenario&) const { return {}; }
@@ -319,7 +321,8 @@ public:
     /// The JSON members of the story that `init` writes. If empty, they are generated from the
     /// settings.
     virtual std::string_view starter() const { return {}; }
-    /// `--set` arguments, in order, that make a story small enough to try every fault.
+    /// `--set` arguments, in order, that make a story small enough to try every fault. Empty if the
+    /// system defines its own messages.
     virtual std::vector<std::string> smaller(const Scenario& scenario) const = 0;
     virtual std::vector<ActorGroup> actor_groups(const Scenario&, const Plan&) const { return {}; }
     /// Says why an exhaustive search of all step orders is not possible. Returns nothing if it is.
@@ -330,7 +333,8 @@ public:
     virtual std::vector<Message> messages(const Scenario& scenario, std::uint64_t seed) const = 0;
     /// An upper bound on the number of messages in a trial.
     virtual std::uint64_t message_count(const Scenario& scenario) const = 0;
-    /// Returns the number of the message that a step's subject, such as `run-6`, refers to.
+    /// Returns the number of the message with this name, such as 6 for `run-6`. Returns nothing if
+    /// `subject` names no message.
     virtual std::optional<std::uint32_t> message_about(const Scenario& scenario,
                                                        std::string_view subject) const = 0;
     /// Summarizes each message of a recorded trial. By default, it counts the steps by their
@@ -364,7 +368,8 @@ public:
     virtual std::unique_ptr<PreparedTrial> prepare(const Scenario&, sim::StackPool&) const {
         return nullptr;
     }
-    /// Whether the faults of both plans need the same setup of the servers.
+    /// Whether the faults of both plans need the same setup of the servers. Only a system that
+    /// overrides `prepare` needs to answer.
     virtual bool prepares_alike(const Plan&, const Plan&) const { return false; }
     /// Whether several trials may run in parallel threads. A user's code may not be thread-safe,
     /// for example if it has static variables.
