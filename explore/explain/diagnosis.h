@@ -20,7 +20,7 @@ struct RecordedTrial {
 /// Everything that is known about the unexpected results of one seed.
 struct Diagnosis {
     std::vector<scenarios::SurpriseReport> surprises;  ///< Never empty.
-    /// Absent if the surprises belong to no seed.
+    /// Absent if the surprises (unexpected results) belong to no seed.
     std::optional<RecordedTrial> trial = {};
     std::optional<ExplainedCase> explained = {};  ///< Explains the first surprise.
     /// Which faults of `trial` are needed to cause the first surprise. The faults in `explained`
@@ -33,7 +33,7 @@ struct Diagnosis {
 std::vector<std::vector<scenarios::SurpriseReport>> surprises_by_seed(
     const scenarios::Scenario& story, const scenarios::StoryResult& result);
 
-/// Diagnoses the unexpected results of a run. All stories share one budget for explanations.
+/// Diagnoses the unexpected results of stories. All stories share one budget for explanations.
 class Investigator {
 public:
     /// Called often during an explanation, with the budget that is left. It may throw

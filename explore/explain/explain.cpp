@@ -30,8 +30,8 @@ constexpr int most_doublings = 6;
 /// The maximum number of fixes to suggest. Nobody reads more.
 constexpr std::size_t most_ways_out = 4;
 
-/// Safety margins, in percent of the amount that just fixes the case. The whole story may need
-/// more, because restarts and queueing also take time.
+/// Safety margins, in percent of the number or duration that just fixes the case. The whole story
+/// may need more, because restarts and queueing also take time.
 constexpr std::array margins = {100, 125, 200, 400};
 
 /// Rounds to two significant digits, so that a bisection ends early and gives a readable value.
@@ -48,7 +48,7 @@ struct Kept {
     std::size_t violations_left = 0;
 };
 
-/// The sort key of candidate fixes. Among amounts, durations come before counts.
+/// The sort key of candidate fixes. Among numeric settings, durations come before counts.
 auto distance(const Variation& variation) {
     const bool is_count = variation.origin == Variation::Origin::amount &&
                           !json::parse_duration(variation.was).has_value();
@@ -65,8 +65,8 @@ std::string path_in(const Variation& variation) {
     return variation.setting.substr(0, variation.setting.find('='));
 }
 
-/// The key under which Rejections groups a change. All values of an amount share one key, and each
-/// value of a policy has its own.
+/// The key under which Rejections groups a change. All values of a numeric setting share one key.
+/// Each value of any other setting has its own.
 std::string family_of(const Variation& variation) {
     return variation.origin == Variation::Origin::amount ? path_in(variation) : variation.setting;
 }
@@ -193,9 +193,9 @@ private:
             explanation_.extent = Explanation::Extent::budget_ended;
     }
 
-    /// Checks the story's own repair and the default values first, because an amount takes several
-    /// times as many trials. A value that only partly helps is combined with a second setting,
-    /// unless another value is a fix alone and leaves no more promises broken.
+    /// Checks the story's own repair and the default values first, because a number or duration
+    /// takes several times as many trials. A value that only partly helps is combined with a second
+    /// setting, unless another value is a fix alone and leaves no more promises broken.
     void check_likely_values(Prover& prover, std::vector<Variation>& found,
                              const std::function<bool(std::size_t)>& check) {
         const auto is_likely = [](const Variation& each) {
@@ -284,8 +284,8 @@ private:
         list.insert(is_named ? list.begin() : list.end(), std::move(variation));
     }
 
-    /// Whether the change passes the Prover. An amount is tried with growing margins, because the
-    /// whole story may need more than the case does.
+    /// Whether the change passes the Prover. A number or duration is tried with growing safety
+    /// margins, because the whole story may need more than the case does.
     bool helps_the_story(Prover& prover, Variation& variation) {
         if (variation.origin != Variation::Origin::amount) return is_accepted(prover, variation);
         const std::size_t equals = variation.setting.find('=');
@@ -411,7 +411,7 @@ private:
         variation.faults = how.faults;
         variation.also_breaks = how.also_breaks;
         variation.violations_left = how.violations_left;
-        // Skip duplicates: the story's repair may be found again as an amount or a default.
+        // Skip duplicates: the story's repair may be found again as a number or a default.
         if (std::ranges::count(explanation_.passing, variation.setting, &Variation::setting) == 0)
             explanation_.passing.push_back(std::move(variation));
     }

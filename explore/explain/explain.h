@@ -17,7 +17,8 @@
 
 namespace redeliver::scenarios {
 
-/// Whether a violation needs one fault of the plan (or the plan's schedule) in order to happen.
+/// Whether a violation needs one fault of the plan in order to happen. Also used for the plan's
+/// schedule, which reorders concurrent steps.
 struct FaultNeed {
     enum class Need : std::uint8_t { needed, not_needed } need;
     /// The verdict without the fault. It can be `violated` even for a needed fault, if the promise
@@ -64,16 +65,16 @@ struct Explanation {
 
 /// Explains a broken case by rerunning it without each fault, without its schedule, and with one
 /// setting changed at a time.
-/// A policy gets each other value that is not marked as a mistake. An amount (a number or duration)
-/// is doubled and halved, up to a factor of 64. Once the promise holds, the threshold is bisected
-/// to two digits. An amount that helps only between two tried values is missed. A system with named
-/// repairs gets those instead. Each change that helps the case goes to the Prover, and an amount is
-/// also tried with a safety margin.
+/// A policy (a setting with named values) gets each other value that is not marked as a mistake. An
+/// amount (a number or duration) is doubled and halved, up to a factor of 64. Once the promise
+/// holds, the threshold is bisected to two digits. An amount that helps only between two tried
+/// values is missed. A system with named repairs gets those instead. Each change that helps the
+/// case goes to the Prover, and an amount is also tried with a safety margin.
 /// The search also walks back from the violation, step by step, until some other continuation keeps
 /// the promise.
-/// A fix of one setting comes before a fix of two. Then the order is: the repair that the story
-/// names, an amount, the default value, another policy. Within each group, changes with which all
-/// faults still fire come first. Throws sim::PlanError as TrialRunner::run does.
+/// Fixes are sorted by put_smallest_first. Among those of equal rank, an amount generally comes
+/// before the default value, and that before another policy. Throws sim::PlanError as
+/// TrialRunner::run does.
 Explanation explain(TrialRunner& runner, const Case& broken, const Breakage& breakage,
                     const ExplainOptions& options);
 

@@ -16,7 +16,7 @@ struct ExplainedCase {
     scenarios::Case original;
     scenarios::Shrunk shrunk;
     scenarios::Explanation explanation;
-    scenarios::TrialResult result;  ///< Of the shrunk case, with its recording.
+    scenarios::TrialResult result;  ///< The shrunk case's trial, with its recording.
     /// Where the shrunk case was written. Without a file, reports cannot print commands for it.
     std::optional<std::string> file = {};
     /// Where the case's HTML page was written, with the step at which the page opens.

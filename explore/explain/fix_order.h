@@ -15,7 +15,8 @@ bool needs_repair_too(const Scenario& story, std::string_view explained, std::st
 
 /// Sorts fixes: fewer parts first, then the story's own repair, then fewer executions of a poison
 /// message. A fix that leaves another promise broken (see needs_repair_too) comes last, because it
-/// only hides the mistake. Removes a fix of two settings if one of them is a better fix alone.
+/// only hides the mistake. The story's own repair is exempt from that rule. Removes a fix of two
+/// settings if one of them is a better fix alone.
 void put_smallest_first(std::vector<Variation>& fixes);
 
 /// Among fixes of equal rank, prefers one that changes a setting which the user has just passed in

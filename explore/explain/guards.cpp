@@ -15,8 +15,9 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// At most `most_seeds` seeds are screened for violations with guards turned off. The search over
-/// all subsets of guards then uses at most `most_breaking_seeds` of those that broke.
+/// At most `most_seeds` seeds are screened for violations with guards (default safeguards, such as
+/// a unique key) turned off. The search over all subsets of guards then uses at most
+/// `most_breaking_seeds` of those that broke.
 constexpr std::uint64_t most_seeds = 40;
 constexpr std::size_t most_breaking_seeds = 6;
 

@@ -19,9 +19,10 @@ struct Guards {
     std::uint64_t seed = 0;  ///< A seed in which that promise breaks.
 };
 
-/// Finds the smallest set of default safeguards without which a promise under `holds` breaks.
-/// Returns nothing if there is none, or if no fault fired and no message came twice, so that no
-/// safeguard was needed. `is_written` returns whether the story itself sets a path.
+/// Searches a few seeds for the smallest set of default safeguards without which a promise under
+/// `holds` breaks. Returns nothing if it finds none, or if no fault fired and no message came
+/// twice, so that no safeguard was needed. `is_written` returns whether the story itself sets a
+/// path.
 std::optional<Guards> find_guards(const Scenario& scenario, std::uint64_t first_seed,
                                   std::uint64_t seeds,
                                   const std::function<bool(std::string_view path)>& is_written);

@@ -11,7 +11,8 @@
 /// The trials with a single fault that a change must survive to be called a fix.
 namespace redeliver::scenarios {
 
-/// A class of faults that differ only in their time, their length and the number of their node.
+/// A class of faults that have the same effect on the same kind of target, such as all crashes of a
+/// database. Their time and length do not matter.
 struct FaultClass {
     std::size_t effect = 0;  ///< The index of the fault's alternative in sim::What.
     std::string detail = {};

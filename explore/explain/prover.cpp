@@ -70,8 +70,8 @@ bool Prover::has_spent_much() const { return has_ended() || proof_events_ > much
 bool Prover::prove(Variation& change) try {
     counterexample_.reset();
     rejection_.reset();
-    // A different amount may only dodge the timing of a fault. The proof injects single faults, so
-    // it cannot rule that out for a case that needs several.
+    // A different number or duration may only dodge the timing of a fault. The proof injects single
+    // faults, so it cannot rule that out for a case that needs several.
     const bool is_amount = change.origin == Variation::Origin::amount;
     if (is_amount && change.faults == Variation::Faults::miss)
         return reject(Stage::failing_trial, "it only avoids a fault, which then never fires");

@@ -13,7 +13,8 @@
 namespace redeliver::scenarios {
 
 /// Decides whether a change that helps one case is a real fix, for any system. It runs the whole
-/// story with the change, and then injects every single fault at every step.
+/// story with the change, and then a small version of it with one fault per trial (see
+/// ProofTrials).
 class Prover {
 public:
     /// The story's seeds and the single faults each get a budget of `patience`. The other arguments
@@ -23,7 +24,8 @@ public:
 
     /// Fills in `change.price` and `change.proof`. Returns false if the change must not be offered:
     /// it drops healthy work, fails in the story, breaks something that held, or the case's fault
-    /// still breaks the promise at another step.
+    /// still breaks the promise at another step. For the story's own repair or a default value, a
+    /// violation under a single fault is only recorded in `change.proof`.
     bool prove(Variation& change);
     /// A trial that shows why the last change is not a fix, if there is one.
     const std::optional<Counterexample>& counterexample() const { return counterexample_; }
@@ -39,7 +41,8 @@ public:
     bool has_spent_much() const;
 
 private:
-    /// A promise, and how it is violated. A trial that never ends counts as Breach::owed.
+    /// A promise, and how it is violated. A trial that never ends counts as Breach::owed (a missing
+    /// effect).
     using Violation = std::pair<std::string, properties::Breach>;
     /// The violations that one type of fault causes in the unchanged system. Filled in lazily:
     /// `next_entry` is the first entry of `unchanged_` that is still to be tried.

@@ -129,8 +129,8 @@ Redesigned search_redesigns(Prover& prover, const Scenario& story, const Counter
                 if (helps && (size == 1 || ((change->is_fix() || found.changes.empty()) &&
                                             prover.removes(violation, both.settings)))) {
                     rejections.accept(both.family);
-                    // A change that survives only short outages goes last, unless it has a family,
-                    // in which a larger value would raise that limit.
+                    // A change that survives only short outages goes last, unless it comes in
+                    // several strengths (a family), so that a larger value raises that limit.
                     const bool comes_last = change->proof.longest_outage && next.family.empty();
                     found.changes.insert(
                         comes_last ? found.changes.end() : found.changes.begin() + preferred++,

@@ -31,7 +31,7 @@ std::optional<Rejection> failure_in(const TrialResult& after, const TrialResult&
     if (holds == Holds::violated) return still_breaks(promise);
     if (holds == Holds::inconclusive) return Rejection{no_effect, "the same trial then never ends"};
     // An untested promise is acceptable for a named repair, which may prevent the very effect that
-    // the promise is about. A barrier does that.
+    // the promise is about.
     if (holds == Holds::vacuous && !system_of(story).redesigns(promise))
         return Rejection{no_effect, "the same trial then does not test " + promise};
     for (const auto& [name, verdict] : after.verdicts)

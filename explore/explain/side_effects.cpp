@@ -60,7 +60,8 @@ std::string longer_wait(const std::vector<Compared>& all) {
     std::map<std::string, Duration> before;
     std::map<std::string, Duration> after;
     for (const auto& [message, old_effects, new_effects] : all) {
-        // The baseline includes flaky messages: to keep the order, healthy ones must wait as long.
+        // The old waits include those of flaky messages. With a change that keeps the order,
+        // healthy messages must wait as long as flaky ones.
         for (const auto& [noun, effect] : old_effects)
             before[noun] = std::max(before[noun], effect.at - message.at);
         if (message.content != model::Content::healthy) continue;

@@ -34,7 +34,7 @@ struct Counterexample {
     properties::Breach breach = properties::Breach::done;
 };
 
-/// The result of testing a change by injecting every single fault at every step.
+/// The result of testing a change with one fault per trial, at every step. See ProofTrials.
 struct Proof {
     bool is_finished = false;
     std::uint64_t trials = 0;
@@ -91,7 +91,8 @@ struct Variation {
     /// How many other promises that need a fix are still broken in the failing trial.
     std::size_t violations_left = 0;
 
-    // The next members, up to `drops_messages`, are set only for a Redesign (a named repair).
+    // The next members, up to `drops_messages`, describe a Redesign (a named repair) or a pair of
+    // settings. `only_retries_longer` is also set for an amount that survives only short outages.
     std::string says = {};
     struct Edit {
         std::string path;
@@ -102,7 +103,8 @@ struct Variation {
     bool only_retries_longer = false;
     std::vector<std::string> guards = {};
     bool drops_messages = false;
-    /// A clause that says how the change delays healthy messages. Empty if it does not.
+    /// A clause that says how the change harms healthy messages: they wait far longer, or are
+    /// retried without end. Empty if it does neither.
     std::string harm = {};
     /// Filled in by the command-line code, which alone knows how the story was run.
     std::optional<FixCheck> check = {};

@@ -20,15 +20,17 @@ namespace {
 
 using properties::Holds;
 
-/// A changed amount must also pass this multiple of the seeds, with shifted times. It may be
-/// slightly too small, or pass by luck because a fault at a fixed time just misses its target.
+/// A changed number or duration must also pass this multiple of the seeds, with shifted times. It
+/// may be slightly too small, or pass by luck because a fault at a fixed time just misses its
+/// target.
 constexpr std::uint64_t confirming_factor = 2;
 
-/// The budget should cover this many runs of all seeds: the baseline, two amounts and a policy.
+/// The budget should cover this many runs of all seeds: enough for the unchanged story, two numeric
+/// changes and one other change.
 constexpr std::uint64_t rounds_in_budget = 8;
 
-/// The baseline may stop early only once this many seeds have broken the promise. With fewer,
-/// passing the same seeds would say little about a change.
+/// The unchanged story is run until at least this many seeds have broken the promise, or its seeds
+/// run out. With fewer, passing the same seeds would say little about a change.
 constexpr std::uint64_t fewest_violations = 3;
 
 /// Limits for move_instants. All messages and timed faults are delayed by up to `latest`, which
@@ -108,7 +110,8 @@ std::optional<Price> WholeStory::price_of(const std::string& setting, Change cha
     Scenario changed = story_;
     try {
         apply_setting(changed, setting);
-        // Many second values may be tried, so limit their trials more tightly to save the budget.
+        // Many pairs of settings may be tried, so limit their trials more tightly to save the
+        // budget.
         const std::uint64_t growth = change == Change::two_values ? 2 : 20;
         const CappedTrials capped(runner_, 100'000 + growth * before_->events);
         const auto after = run(changed, Until::one_is_worse, {first_seed, seeds});
@@ -134,7 +137,7 @@ std::optional<Price> WholeStory::price_of(const std::string& setting, Change cha
         if (is_much_slower(price) && !is_named) return reject(slower_text(price));
         const char first = setting[setting.find('=') + 1];
         const bool is_amount = first >= '0' && first <= '9';
-        // Faults stop at some time. An amount that only waits until then fixes nothing.
+        // Faults stop at some time. A duration that only waits until then fixes nothing.
         if (is_amount && after->struck * 100 < before_->struck * 95)
             return reject("it only avoids the faults of the story, of which fewer then fire");
         const Instants instants = is_named ? Instants::as_written : Instants::moved;
@@ -166,7 +169,7 @@ std::optional<WholeStory::Tally> WholeStory::run(const Scenario& story, Until un
         const PromiseVerdict* worse =
             until == Until::one_is_worse ? worse_verdict(result) : nullptr;
         if (worse != nullptr && worse->name != promise_) {
-            // The baseline can miss a promise that the unchanged story breaks in a few seeds.
+            // `before_` can miss a promise that the unchanged story breaks in a few seeds.
             if (!budget_.take()) return {};
             const TrialResult same_seed =
                 runner_.run(story_, plan_of(runner_, story_, seed), seed, Level::ledger);

@@ -8,7 +8,8 @@
 
 namespace redeliver::scenarios {
 
-/// The summed results of some attempts of an exploration. The order of adding does not matter.
+/// The summed results of some attempts (trials) of an exploration. The order of adding does not
+/// matter.
 struct AttemptCounts {
     Exploration counts;
     Behaviours behaviours;

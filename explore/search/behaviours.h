@@ -6,7 +6,7 @@
 
 namespace redeliver::scenarios {
 
-/// The distinct behaviours of a campaign, in bounded memory.
+/// Counts the distinct behaviour hashes (TrialResult::behaviour) of many trials, in bounded memory.
 ///
 /// Up to `limit` of them are counted exactly. Beyond that, only those whose hash is a multiple of
 /// `weight()` are kept (Wegman's adaptive sampling). What is kept does not depend on the order of

@@ -95,7 +95,7 @@ std::string absent_text(const Scenario& scenario) {
 }
 
 /// Reports each pinned fault that fired in no seed, but would fire in a longer fault window. Other
-/// unfired faults are fine: they may target a step that only the story's repaired twin takes.
+/// unfired faults are fine: they may target a step that only the story in `repaired_by` takes.
 void check_pinned(StoryResult& story, const Scenario& scenario, const SeedCounts& share) {
     if (std::ranges::count(share.pinned_struck, 0u) == 0) return;
     Scenario longer = scenario;
@@ -265,7 +265,7 @@ StoryResult run_story(const Scenario& scenario, const CampaignOptions& options) 
     }
     if (story.seeds == options.seeds) {
         check_repair(story, scenario, share);
-    } else {  // The run was interrupted. The remaining seeds might have cleared seedless surprises.
+    } else {  // The run was interrupted. Keep only the surprises that name a seed.
         std::erase_if(story.surprises, [](const SurpriseReport& each) { return !each.seed; });
     }
     story.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();

@@ -31,7 +31,7 @@ std::vector<CoveragePoint> unreached_points(const Scenario& story, const Coverag
 std::string sentence_of(const CoveragePoint& unreached);
 /// Warnings about the design that change no verdict. Unreached points are not included.
 std::vector<std::string> design_warnings(const Scenario& story, const Coverage& coverage);
-/// design_warnings, followed by the unreached points. For runs that need not reach every point.
+/// design_warnings, followed by the unreached points. Use it where not every point must be reached.
 std::vector<std::string> design_notes(const Scenario& story, const Coverage& coverage);
 
 }  // namespace redeliver::scenarios

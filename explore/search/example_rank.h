@@ -29,7 +29,8 @@ Plainness plainness_of(const Scenario& story, const sim::Fault& fault);
 bool is_server(const Scenario& story, const std::string& target);
 
 /// Ranks a violating trial as an example to show. The trial with the lowest rank is chosen.
-/// A trial in which a user loses something comes before any other. Then the simplest fault wins.
+/// A trial comes last if its violation is a missing effect but no user loses a message. Apart from
+/// that, the simplest fault wins.
 /// For example, a crash before `ack` comes before a partition during a poll that has the same
 /// result. Random plans all count as equally simple, because shrinking simplifies them later.
 std::uint8_t example_rank(const Scenario& story, const Attempt& attempt, const TrialResult& result,

@@ -46,9 +46,9 @@ private:
 };
 
 /// Records which trials of a story are done, and which are left for this process.
-/// Trials are numbered and cut into blocks. A process runs the blocks `next_block()`, `next_block()
-/// + stride()` and so on, and adds their counts to those in the journal. A new shard has no entries
-/// yet, and a merge has all entries and no block left.
+/// Trials are numbered and cut into blocks. A process runs every `stride()`-th block, starting at
+/// `next_block()`, and adds their counts to those in the journal. A new shard (`--shard`) has no
+/// entries yet. A merge (`redeliver merge`) has the entries of all shards, and no block left.
 class Journal {
 public:
     static constexpr std::uint64_t no_block = ~std::uint64_t{0};

@@ -23,7 +23,7 @@ constexpr std::size_t fewest_seeds = 4;
 constexpr std::size_t fewest_trials = 128;
 
 /// The gaps between two arrivals that make a shared operation of one message coincide with a shared
-/// operation of the other.
+/// operation of the other. An operation is shared if it uses rows that both messages use.
 std::set<Duration> gaps_in(const Recording& recording, const std::vector<std::string>& shared) {
     std::map<sim::Subject, std::vector<sim::Instant>> times;
     for (const sim::Step& step : recording.steps)

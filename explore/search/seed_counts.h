@@ -35,11 +35,12 @@ struct SeedCounts {
     void count(const Scenario& scenario, const DrawnPlan& drawn, const TrialResult& result,
                std::uint64_t seed);
     void add(const SeedCounts& others);
-    /// Writes all counts, or reads them. Only new, empty counts may be read.
+    /// Writes all counts to `entry`, or reads them from it. Read only into a new, empty SeedCounts.
     void pass(JournalEntry& entry);
 };
 
-/// Runs the seeds in blocks of 64. If interrupted, returns the counts of the finished seeds.
+/// Runs the seeds in blocks of 64. If interrupted, returns the counts so far. With a journal, only
+/// whole blocks count.
 SeedCounts run_seeds(const Scenario& story, const CampaignOptions& options);
 
 /// Reports the first total of a trial that differs from what the story expects.

@@ -28,7 +28,8 @@ Duration past_timer(const Scenario& scenario) {
     return timer == 0s ? timer : timer + 5s;
 }
 
-/// The fault's selector if the system has it, or else the first of the form `selector:...`.
+/// The fault's selector (a symbolic target, such as `leader`) if the system has it. If not, the
+/// system's first selector of the form `selector:...`.
 std::string selector_for(const FaultInfo& info, const Scenario& scenario) {
     const std::vector<std::string> all = system_of(scenario).selectors(scenario);
     if (std::ranges::count(all, info.selector) > 0) return std::string(info.selector);

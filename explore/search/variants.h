@@ -14,14 +14,15 @@ namespace redeliver::scenarios {
 /// The fault variants that a search tries by default. Variants that need a lease or a timer are
 /// left out if the system has none.
 std::vector<FaultVariant> variants_of(const Scenario& scenario);
-/// The fault variants that apply to the system under some settings. Runs none of the system's
+/// The fault variants that the system supports, whatever a story sets. Runs none of the system's
 /// simulated code.
 std::vector<FaultVariant> variants_of(const SystemKind& system);
 
 /// The points of an operation at which a fault can be injected.
 std::span<const sim::Point> points_of(Site::What what);
 
-/// Whether the variant can be injected at this point of the site, even if it has no effect there.
+/// Whether the variant can be injected at this point of `site` (one operation of a trial), even if
+/// it has no effect there.
 bool applies(FaultVariant variant, const Site& site, sim::Point point);
 
 /// Builds the fault that injects `variant` at this point of the site, with lengths taken from the
@@ -29,7 +30,7 @@ bool applies(FaultVariant variant, const Site& site, sim::Point point);
 sim::Fault fault_at(const Site& site, sim::Point point, FaultVariant variant,
                     const Scenario& scenario, const Recording& texts);
 
-/// The duration of the longest fault variant in this scenario.
+/// An upper bound on the duration of a fault variant in this scenario.
 Duration longest_variant(const Scenario& scenario);
 
 }  // namespace redeliver::scenarios

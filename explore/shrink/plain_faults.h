@@ -15,7 +15,8 @@ namespace redeliver::scenarios {
 /// easier to understand.
 /// The list is empty for a fault that is a root cause with its own fix: a server that loses data, a
 /// wrong clock or an admin command. It is also empty for a kind of fault that the story pins,
-/// because the author is asking about that fault. Building the list costs one trial of the budget.
+/// because the author is asking about that fault. A case with more than four messages gets no list.
+/// Building the list costs one trial of the budget.
 std::vector<sim::Fault> plainer_faults(TrialRunner& runner, const Case& broken, std::size_t fault,
                                        TrialBudget& budget);
 

@@ -49,7 +49,8 @@ Reading wait_of(const Measurement& measurement, const properties::Waits& waits,
     return {.is = measurement.cut_short > 0 ? Reading::Is::cut : Reading::Is::never};
 }
 
-/// The number of lost messages. Unknown if a trial was cut short, as they may only have been late.
+/// The number of lost messages. Unknown if some seem lost but a trial was cut short, as they may
+/// only have been late.
 Reading losses_in(const Measurement& measurement) {
     const std::uint64_t lost = measurement.outcomes.lost;
     if (measurement.outcomes.unawaited > 0) return {.is = Reading::Is::unseen};

@@ -14,10 +14,10 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// Overloaded trials are still run up to this many messages in total: about 30 s on one core.
+/// Overloaded trials are still run up to this many messages in total.
 constexpr std::uint64_t soon_tried = 1'000'000;
 
-/// The message budget of a default sweep: about what two cores simulate in half a minute.
+/// The number of messages that a default sweep aims to simulate, over all its trials.
 constexpr std::uint64_t messages_at_leisure = 200'000;
 constexpr std::uint64_t least_seeds = 3;
 /// With this many messages, one trial says as much as many small ones, so one seed is enough.

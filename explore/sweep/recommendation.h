@@ -52,9 +52,9 @@ struct RecommendationOptions {
     SweepThreads workforce;
 };
 
-/// Finds the combinations of a measured grid that meet every condition, the cheapest first. Cost is
-/// compared in this order: number of actors, repeated work in whole percent, waiting times, stream
-/// length, backlog.
+/// Finds up to three combinations of a measured grid that meet every condition, the cheapest first.
+/// Cost is compared in this order: number of actors, repeated work in whole percent, waiting times,
+/// stream length, backlog.
 Recommendation recommend(const Grid& grid, const std::vector<Measurement>& table,
                          const RecommendationOptions& options);
 

@@ -20,7 +20,7 @@ struct SingleFaults {
     std::vector<FaultVariant> by = {};  ///< The kinds of fault that broke something.
     /// The settings that made the story small enough to try every fault at every step.
     std::vector<std::string> settings = {};
-    /// The first promise that broke. If `broke` is 0, two overlapping messages broke it.
+    /// The first promise that broke. If `broke` is 0, it broke in a trial without faults.
     std::optional<std::string> broken_promise = {};
     bool breaks_without_fault = false;
     /// The first condition that was missed, and the trial that missed it.

@@ -21,8 +21,8 @@ struct Wish {
     /// Whether the condition allows no affected message at all, as `lost=0` does.
     bool forbids() const;
     bool is_met_by(const Measurement& measurement) const;
-    /// By how much the measurement misses the condition, in thousandths of the limit. 0 if it is
-    /// met.
+    /// By how much the measurement misses the condition, in thousandths of the limit, plus 1.
+    /// Returns 0 if the condition is met, and a huge number if the measure has no value.
     std::int64_t miss_of(const Measurement& measurement) const;
 };
 

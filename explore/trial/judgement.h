@@ -8,7 +8,7 @@
 #include "explore/trial/trial_result.h"
 #include "scenarios/story/scenario.h"
 
-/// Compares the result of a trial with what its story expects. No other code does this comparison.
+/// Compares the result of a trial with what its story expects.
 namespace redeliver::scenarios {
 
 /// How a trial, a story or an exploration did against what the story expects.
@@ -27,8 +27,8 @@ Expected expected_of(const Scenario& scenario, std::string_view promise);
 /// work, and not a bug. Never true if the story expects the promise to hold or to break.
 bool is_a_cost(const Scenario& scenario, std::string_view promise);
 
-/// Whether the story has pinned faults and no random ones. Every trial must then break the promises
-/// under `expect.breaks`.
+/// Whether the story has pinned faults (listed one by one) and no random ones. Every trial must
+/// then break the promises under `expect.breaks`.
 bool strikes_always(const Scenario& scenario);
 
 /// Whether the trial hit its limit on steps or time, so that its result is incomplete.

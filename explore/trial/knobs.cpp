@@ -33,7 +33,8 @@ std::optional<Knob> knob_of(std::string path, const json::Value& value,
     return Knob{Knob::Kind::word, std::move(path), value.text, known->words};
 }
 
-/// The knobs of a redeliver::System or a pipeline. Both declare all their settings and defaults.
+/// The knobs (settings that a search may vary) of a redeliver::System or a pipeline. Both declare
+/// all their settings and defaults.
 std::vector<Knob> declared_knobs(const Scenario& scenario) {
     std::vector<Knob> knobs;
     for (const Setting& setting : scenario.kind->settings(scenario)) {
@@ -110,7 +111,8 @@ std::vector<std::string> safeguards_off(const Scenario& scenario) {
     for (const Knob& knob : knobs_of(scenario)) {
         const Setting* const setting = find_setting(scenario, knob.path);
         if (setting == nullptr || setting->role != Setting::Role::choice) continue;
-        // A system lists all words as mistakes to keep a choice, such as the broker, out of advice.
+        // If a system lists every value of a setting as a mistake, it only wants to keep that
+        // setting, such as the broker, out of suggested fixes.
         const bool is_mistake = std::ranges::count(setting->mistakes, knob.value) > 0 &&
                                 setting->mistakes.size() != knob.words.size();
         if (is_mistake || setting->without == knob.value) off.push_back(knob.set_to(knob.value));

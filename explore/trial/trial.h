@@ -48,10 +48,11 @@ struct Interrupted : std::exception {
     const char* what() const noexcept override { return "interrupted"; }
 };
 
-/// A progress callback. Called when a trial begins, and then about every 0.1 s of wall-clock time.
+/// A progress callback. Called when a trial begins, and then every 65,536 events.
 using Attendant = std::function<void(const Whereabouts&)>;
 
-/// Runs the simulation until the referee ends the trial or the world's budget runs out.
+/// Runs the simulation until the referee (the checker of promises) ends the trial or the world's
+/// budget runs out.
 sim::Ending run_to_end(sim::World& world, const Referee& referee, const Plan& plan,
                        const Attendant& attendant);
 /// Copies the world's final statistics, such as hashes, counts and fired faults, into `result`.

@@ -12,7 +12,8 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// A trial with more messages gains nothing from the arena, and should free memory as it runs.
+/// A trial with more messages gains nothing from the arena (see TrialSeries), and should free
+/// memory as it runs.
 constexpr std::size_t most_messages_in_arena = 500;
 constexpr std::size_t most_bytes_in_arena = std::size_t{32} << 20;
 constexpr std::uint64_t longest_prefix = 1u << 16;

@@ -12,9 +12,10 @@ namespace redeliver::scenarios {
 
 /// Runs many trials of one story in one thread. The results equal those of TrialRunner, but work
 /// that the trials have in common is done only once.
-/// The simulated world is built once in an arena, and restored for each trial. Trials whose plans
-/// differ only in the last fault resume from a checkpoint shortly before that fault. If no arena is
-/// available or a trial does not fit in it, a plain TrialRunner runs the trial.
+/// The simulated world is built once in an arena (a memory region that can be saved as a whole),
+/// and restored for each trial. Trials whose plans differ only in the last fault resume from a
+/// checkpoint shortly before that fault. If no arena is available or a trial does not fit in it, a
+/// plain TrialRunner runs the trial.
 class TrialSeries {
 public:
     /// `scenario` must outlive this object.

@@ -30,7 +30,7 @@ const sim::Step* find_step(const scenarios::Recording& recording, sim::StepNumbe
 /// Replaces each `->` in `detail` with the arrow of the terminal's character set.
 std::string with_arrows(std::string detail, Charset charset);
 
-/// Whether the step is about no particular message, as a poll is.
+/// Whether the step is about no particular message, such as a periodic read of a queue or table.
 bool is_poll(const sim::Step& step);
 
 }  // namespace redeliver::reports

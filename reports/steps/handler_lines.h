@@ -22,7 +22,8 @@ struct FaultPlace {
 };
 
 /// The handler line at which the fault fired. `position` is the fault's index in the plan. Returns
-/// nothing if the fault did not fire at a handler.
+/// nothing unless the fault fired in a handler's process, or in a server during a handler's
+/// request.
 std::optional<FaultPlace> place_of(const model::Recording& recording, const sim::Fault& fault,
                                    std::uint32_t position);
 

@@ -49,7 +49,8 @@ Subject message_behind(const Recording& recording, const properties::Verdict& ve
     return Subject::none;
 }
 
-/// The message whose row, mark or request determined the outcome of this step, or Subject::none.
+/// The message whose earlier write or request determined the outcome of this step, or
+/// Subject::none.
 Subject decided_by(const Recording& recording, const Step& step) {
     const auto remark = recording.remarks.find(step.number);
     if (remark != recording.remarks.end())

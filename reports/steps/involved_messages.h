@@ -26,7 +26,8 @@ InvolvedMessages involved_messages(const model::Recording& recording,
                                    const properties::Verdict& verdict, sim::StepNumber horizon,
                                    const std::set<sim::Subject>& needed);
 
-/// The polls of a table that missed a row which `message` wrote and which no later poll found.
+/// The polls (periodic queries) of a table that missed a row written by `message`, if no later poll
+/// found that row.
 /// These polls should have led to the message's effect.
 std::vector<sim::StepNumber> polls_that_miss(const model::Recording& recording,
                                              sim::Subject message);

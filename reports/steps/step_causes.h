@@ -24,8 +24,9 @@ std::set<sim::StepNumber> ancestry(const scenarios::Recording& recording,
 sim::StepNumber first_effect(const scenarios::Recording& recording, std::uint32_t fault);
 sim::StepNumber first_effect(const scenarios::Recording& recording, const sim::Step& fired);
 
-/// For a refused request, the last crash, failover or partition that made its server unreachable.
-/// Returns `no_step` for any other step.
+/// For a refused request, the most recent fault step that may have made its server unreachable,
+/// such as a crash, a failover or a partition. Returns `no_step` if there is none, and for any
+/// other step.
 sim::StepNumber obstacle_to(const scenarios::Recording& recording, const sim::Step& step);
 
 /// The `Sent` step of the request that a server executes in this step, or null.
@@ -38,8 +39,8 @@ sim::Step executed_at(const scenarios::Recording& recording, const sim::Step& st
 /// The `Sent` step that this `Replied` step answers. Null for any other step.
 const sim::Step* request_of(const scenarios::Recording& recording, const sim::Step& reply);
 
-/// For each setting, the last step of `ancestry` at which it decided something. The latest is
-/// first.
+/// For each setting, the last step of `ancestry` at which that setting decided what an actor did.
+/// The latest is first.
 std::vector<const sim::Step*> decisions_behind(const scenarios::Recording& recording,
                                                const std::set<sim::StepNumber>& ancestry);
 
@@ -48,8 +49,8 @@ std::vector<const sim::Step*> decisions_behind(const scenarios::Recording& recor
 std::vector<const sim::Step*> suspect_decisions(const scenarios::Recording& recording,
                                                 const std::set<sim::StepNumber>& ancestry);
 
-/// The root cause of a violation: the last step in its ancestry that is a fired fault, a decision,
-/// or a crash that no fault caused. Returns `no_step` if there is none.
+/// The root cause of a violation: the last step in its ancestry that is a fired fault, a step that
+/// a setting decided, or a crash that no fault caused. Returns `no_step` if there is none.
 sim::StepNumber root_of(const scenarios::Recording& recording, const properties::Verdict& verdict);
 
 }  // namespace redeliver::reports

@@ -114,7 +114,7 @@ private:
         return !is_published;
     }
 
-    /// Whether a step that no promise has counted is worth a line.
+    /// Whether a step is worth a line, although the broken promise does not count it as an effect.
     bool is_notable(const Step& step) const {
         const Recording::Remark& remark = remark_on(step);
         const model::StepInfo& info = info_of(recording_, step);

@@ -12,13 +12,14 @@
 /// Chooses the steps that explain a violation. Together they are called the chain.
 /// The chain starts from the message that the verdict is about, and from what the promise counted
 /// for it, such as two charges, or an acceptance and no reply. It adds the faults that the
-/// violation needs. Another message is included if a step depends on it through a row, a mark, a
-/// batch, a poll or a crash. For these messages, the chain has the writes, the reads that chose a
-/// branch, the deliveries and the failures. Steps that went well and changed nothing are left out.
+/// violation needs. Another message is included if a step depends on it through a write, a batch, a
+/// poll or a crash. For these messages, the chain has the writes, the reads that chose a branch,
+/// the deliveries and the failures. Steps that went well and changed nothing are left out.
 namespace redeliver::reports {
 
-/// A chain longer than this loses its least important lines. It never loses a counted effect, a
-/// needed fault, the end of the last attempt, or a step that one of its reads depends on.
+/// A chain longer than this loses its least important lines. It never loses a needed fault. For the
+/// verdict's own message, it also keeps the counted effects, the last attempt at a missing effect,
+/// and the writes that its reads depend on.
 inline constexpr std::size_t preferred_chain_length = 24;
 
 /// What further trials have shown about a violation.

@@ -1,5 +1,5 @@
 // Upgrades older traces. Versions 2 and 3 assume one Redis and one database, and expect readers to
-// know the kinds of step and the titles of tables. No other file of the reports has that knowledge.
+// know the kinds of step and the titles of tables.
 
 #include <algorithm>
 #include <array>

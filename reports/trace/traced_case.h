@@ -18,8 +18,9 @@ enum class WindowSize : std::uint8_t {
     exact
 };
 
-/// The trace of a case, with its neighbours (reruns with one change). `replay` is the command that
-/// replays the case. Throws BadInput if `window.around` is beyond the trial's last step.
+/// The trace of a case, with its neighbours (reruns with one change) unless hints are hidden.
+/// `replay` is the command that replays the case. Throws BadInput if `window.around` is beyond the
+/// trial's last step.
 Trace traced_case(scenarios::TrialRunner& runner, const scenarios::Case& of,
                   const std::optional<WhyBroken>& why, const std::string& replay,
                   scenarios::Hints hints, const TraceWindow& window = {},

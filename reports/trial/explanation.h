@@ -22,7 +22,8 @@ std::string replay_without(const ExplainedCase& explained, std::size_t fault);
 std::string replay_without_schedule(const ExplainedCase& explained);
 std::string replay_with(const ExplainedCase& explained, const scenarios::Variation& variation);
 
-/// The command that replays the last chance to keep the promise. Only valid if one was found.
+/// The command that replays the last chance: the last step after which some continuation of the
+/// trial still keeps the promise. Only valid if one was found.
 std::string replay_chance(const ExplainedCase& explained);
 
 /// How much shrinking removed, such as `5 -> 1 fault, 3 -> 1 message`. Empty if it removed no fault

@@ -162,7 +162,8 @@ std::string repeats_text(const Recording& recording, const ChainLink& link) {
         moment(executed_at(recording, *find_step(recording, link.repeats.back())).at));
 }
 
-/// Sentences for buffered publishes of the chain's messages, keyed by the step that follows each.
+/// Sentences for publishes of the chain's messages that only reached the client's buffer, keyed by
+/// the step that follows each.
 std::map<StepNumber, std::string> buffered_in(const Recording& recording,
                                               const std::vector<ChainLink>& chain) {
     std::set<sim::Subject> messages;

@@ -45,7 +45,8 @@ std::string harm_shown(const Trial& trial);
 /// Like harm_shown, given the names of the promises that broke as expected.
 std::string harm_of(const std::vector<std::string_view>& broken, bool is_lost, bool is_twice);
 
-/// The story's name, seed and description, and the plan's faults, each marked `fired` or `inert`.
+/// The story's name, seed and description, and the plan's faults, each marked `fired` or `inert`
+/// (never fired).
 std::string trial_heading(const Trial& trial, const Look& look);
 
 /// What became of every promise, the rare paths that were reached, and the fingerprint. If verbose,
