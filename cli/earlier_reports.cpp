@@ -53,8 +53,9 @@ void remove_pages_of_findings(const Path& folder) {
             remove_finding_pages(path);
 }
 
-/// Removes the evidence file and the pages of findings and trials from the folder of a run or an
-/// operation. The index page stays.
+/// Removes the evidence file (the trials stored for `redeliver review`) and the pages of findings
+/// and trials. `folder` is the output folder or one of its `operation-*` subfolders. The index page
+/// stays.
 void remove_details(const Path& folder) {
     std::error_code ignored;
     std::filesystem::remove(folder / tester::evidence_file_name, ignored);

@@ -13,8 +13,9 @@ inline constexpr std::string_view checkpoint_folder = "incomplete";
 /// cell of the fault tables.
 inline constexpr std::string_view examples_folder = "trials";
 
-/// Removes the evidence, the pages of findings and trials, and the reports of operations. Cases
-/// stay, because users replay them. So do the folders of shards, links and all other files.
+/// Removes the data for `redeliver review`, the pages and logs of findings and trials, and the
+/// reports in the `operation-*` subfolders of a --flow test. Case files stay, because users replay
+/// them. Symlinks and the folders of shards stay too.
 void remove_earlier_reports(const std::filesystem::path& folder);
 
 /// Removes the page, the logs and the changed files in the folder of a finding, and then the folder

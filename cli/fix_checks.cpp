@@ -28,7 +28,7 @@ using scenarios::FixCheck;
 using scenarios::Scenario;
 using scenarios::Variation;
 
-/// Checks are limited by trials rather than time, so that every machine prints the same output.
+/// The trial limit for checking a fix. Unlike a time limit, it gives every machine the same output.
 constexpr std::uint64_t most_check_trials = 10'000;
 
 void stop_at_signal(const scenarios::Whereabouts& /*trial*/) { Interruption::check(); }
@@ -175,8 +175,8 @@ void add_fix_checks(explore::ExplainedCase& explained, const Selected& story,
             if (Interruption::has_come()) return;
             if (!fix.harm.empty()) continue;
             try {
-                // Skip the check if the fix only changes a value for a promise that the story does
-                // not require: there is nothing to confirm.
+                // A redesign (a fix with `edits`) gets a check. A fix that only changes a
+                // value gets one if it is proven and the story requires the promise.
                 if (!fix.edits.empty() || (is_required && fix.is_fix()))
                     fix.check = check_of(fix, promise, story, options);
             } catch (const UsageError&) {  // The command would refuse the changed story.

@@ -50,8 +50,9 @@ struct FixCheckOptions {
 std::optional<std::filesystem::path> repaired_story_path(
     const std::optional<std::filesystem::path>& folder, Format format, const Selected& story);
 
-/// Sets `check` on each suggested fix that does no harm. Saves the repaired story of each proven
-/// fix, and removes those that an earlier command saved.
+/// Sets `check`, the command that verifies a fix, on the suggested fixes that need one. With
+/// `options.file`, saves the repaired story of each proven redesign. These replace the unedited
+/// ones that an earlier command saved.
 void add_fix_checks(explore::ExplainedCase& explained, const Selected& story,
                     const FixCheckOptions& options);
 

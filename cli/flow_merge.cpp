@@ -21,8 +21,9 @@ struct FlowShard : tester::StoredSurvey {
     std::filesystem::path path;
 };
 
-/// Throws UsageError unless both shards have the same options and operations. Operations are
-/// assigned to shards by their position, so every shard must have found the same list.
+/// Throws UsageError unless both shards have the same options and operations. An operation is an
+/// HTTP request under test, from a --flow script. Operations are assigned to shards by their
+/// position, so every shard must have found the same list.
 void check_same_flows(const FlowShard& shard, const FlowShard& first) {
     std::set<std::string> differing;
     for (const auto& [one, other] : {std::pair(&shard, &first), std::pair(&first, &shard)})

@@ -9,11 +9,13 @@
 
 namespace redeliver::cli {
 
-/// Whether `file` is the survey (the list of operations) of a shard. The name does not tell,
-/// because a run without --shard writes a file of the same name.
+/// Whether `file` is a shard's survey: its list of the HTTP requests to test (operations), which it
+/// found by running the user's --flow scripts. The name does not tell, because a run without
+/// --shard writes a file of the same name.
 bool is_survey_of_shard(const std::filesystem::path& file);
 
-/// `redeliver merge` for a test with flows. It checks the evidence of each operation again.
+/// `redeliver merge` for the shards of `redeliver test --flow`. It evaluates the stored trials of
+/// each operation again.
 ExitCode merge_flows(const std::vector<std::filesystem::path>& files, const MergeOptions& options,
                      Streams& streams);
 

@@ -64,7 +64,8 @@ scenarios::Scenario smallest_part_of(const scenarios::Scenario& story) {
     return part;
 }
 
-/// Whether the full story also violates the promise without the guards. Tries only a few seeds.
+/// Whether the full story also violates the promise without the guards, which are default settings
+/// that it relies on. Tries only a few seeds.
 bool breaks_without(const scenarios::Guards& guards, scenarios::Scenario story,
                     std::uint64_t first_seed, std::uint64_t seeds) {
     constexpr std::uint64_t messages_tried = 4'000;

@@ -14,7 +14,8 @@
 namespace redeliver::cli {
 
 /// Estimates the seconds that `seeds` trials of the story take on one thread, by timing shortened
-/// copies of it. Returns 0 without measuring if the trials take a minute or two at most.
+/// copies of it. Returns 0 without measuring if the trials have at most two million messages in
+/// total.
 double seconds_for(const scenarios::Scenario& story, std::uint64_t seeds);
 
 /// Returns a warning if messages arrive faster than the workers can process them, such as `your
@@ -37,7 +38,7 @@ std::vector<std::string> without_effect(const scenarios::Scenario& story, std::u
 
 /// Finds the default settings that the story relies on: it does not set them, but a promise breaks
 /// without them. For a long story, searches its first messages and then confirms the result on the
-/// whole story.
+/// whole story. Returns nullopt if it finds none, or if the story is too large to check.
 std::optional<scenarios::Guards> guards_of(
     const scenarios::Scenario& story, std::uint64_t first_seed, std::uint64_t seeds,
     const std::function<bool(std::string_view path)>& is_written);

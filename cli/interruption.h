@@ -16,7 +16,7 @@ public:
     Interruption(const Interruption&) = delete;
     Interruption& operator=(const Interruption&) = delete;
 
-    /// Whether a signal has come since the process began.
+    /// Whether any instance has caught a signal since the process began.
     static bool has_come();
     /// Throws scenarios::Interrupted if a signal has arrived. Call it regularly while trials run.
     static void check();

@@ -226,7 +226,7 @@ void JournalFile::read(std::uint64_t story,
 bool JournalFile::is_due() const {
     using namespace std::chrono_literals;
     // Write an entry after 1% of the elapsed time, within 200 ms to 60 s. A kill then loses about
-    // 1% of the work, and a long campaign writes few lines.
+    // 1% of the work, and a long-running shard writes few lines.
     const Clock::time_point now = Clock::now();
     return now - written_ >= std::clamp<Clock::duration>((now - opened_) / 100, 200ms, 60s);
 }

@@ -14,7 +14,8 @@
 
 namespace redeliver::cli {
 
-/// Which shard of which campaign a journal belongs to.
+/// Identifies the shard that a journal file belongs to, and its campaign: the `run` or `explore`
+/// command whose trials are split among the shards.
 struct JournalHeader {
     std::uint64_t shard = 1;
     std::uint64_t shards = 1;
@@ -31,7 +32,8 @@ struct JournalHeader {
     std::string command() const;
 };
 
-/// The journal of one shard: a header line, one line for each entry, and a final `end` line.
+/// The file in which a shard stores the results of its trials. It has a header line, one line for
+/// each entry, and a final `end` line.
 ///
 /// Each line after the header starts with a running checksum of itself and all earlier lines.
 /// Anything after the last valid line was cut off by a kill or damaged later, and its trials count

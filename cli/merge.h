@@ -25,7 +25,7 @@ struct MergeOptions {
 struct ShardFiles {
     std::vector<std::filesystem::path> journals;
     std::vector<std::filesystem::path> tests;
-    /// The lists of operations that the shards of a test with flows write.
+    /// The files in which the shards of `redeliver test --flow` list the HTTP requests under test.
     std::vector<std::filesystem::path> surveys;
 };
 /// Searches the given files and folders for shard files. Throws UsageError.
@@ -35,13 +35,13 @@ ShardFiles find_shard_files(const std::vector<std::string>& places);
 /// readable line.
 std::string shard_names(const std::vector<std::uint64_t>& shards, std::uint64_t of);
 
-/// The journals of all shards of one campaign. `redeliver merge` reruns the campaign's command with
-/// these journals. The command finds that every trial is already done, and goes straight to the
-/// verdict and the explanations.
+/// The journals (stored trial results) of all shards of one campaign, which is a `run` or `explore`
+/// command. `redeliver merge` reruns the campaign's command with these journals. The command finds
+/// that every trial is already done, and goes straight to the verdict and the explanations.
 class Merge {
 public:
-    /// Reads the journals. Throws UsageError, naming each shard that is missing, repeated,
-    /// unfinished or of another campaign.
+    /// Reads the journals. Throws UsageError if a shard is missing, repeated, unfinished or of
+    /// another campaign.
     Merge(const std::vector<std::filesystem::path>& journals, const MergeOptions& options);
 
     const JournalHeader& header() const { return files_.front().header(); }

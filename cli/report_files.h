@@ -13,7 +13,7 @@ bool is_own_report(const std::filesystem::path& file);
 /// Whether the reports in this folder are those of `redeliver test`.
 bool has_reports_of_test(const std::filesystem::path& folder);
 
-/// The reports in an output folder, and those of the stories or operations that its page links to.
+/// The reports in an output folder, and those in the subfolders that its page links to.
 std::vector<std::filesystem::path> own_reports_in(const std::filesystem::path& folder);
 
 }  // namespace redeliver::cli

@@ -79,7 +79,7 @@ bool has_hidden_secret(const std::string* command) {
     return command->find(tester::secret_prefix) != std::string::npos;
 }
 
-/// Rebuilds the test options of a stored run. Its worker file and accept file are read in their
+/// Rebuilds the test options of a stored run. Its worker file and --accept file are read in their
 /// current state, so that edits since the run take effect.
 TestOptions present_options(const ReviewOptions& typed, const fs::path& folder,
                             tester::StoredRun& run) {
@@ -131,13 +131,13 @@ tester::Result judge_in_dialog(TestOptions& test, tester::StoredRun& run, Stream
     bool has_changed = dialog.ask_questions(judge_again(test, run).summary);
     has_changed |= dialog.offer_places(judge_again(test, run));
     has_changed |= dialog.offer_endings(judge_again(test, run));
-    // A trial whose ending is now accepted may have a question of its own.
+    // Ask again, because accepting a trial's final state (its ending) may raise a new question.
     has_changed |= dialog.ask_questions(judge_again(test, run).summary);
     if (has_changed)
         streams.out.print(
             "\n" + reports::labelled("saved", file + ": commit it with your tests", streams.look));
     tester::Result result = judge_again(test, run);
-    // If the accept file does not exist, the report would create it and accept every violation.
+    // If the --accept file does not exist, the report would create it and accept every violation.
     // Prevent that, because the user has accepted none in the dialog.
     if (!fs::exists(file)) test.accepted.reset();
     return result;
@@ -168,8 +168,8 @@ ExitCode review_flows(const ReviewOptions& options, const fs::path& file, Stream
             reports::labelled("operation", runs[i].setup.operation.label, streams.look));
         judge_in_dialog(test, runs[i], streams);
     }
-    // Evaluate all operations after the last dialog, because an answer given for one operation also
-    // applies to the earlier ones.
+    // Evaluate all operations (the HTTP requests under test) after the last dialog, because an
+    // answer given for one of them also applies to the earlier ones.
     tester::Result whole = {.survey = stored.survey};
     whole.operations.resize(stored.survey.operations.size());
     for (auto& [index, run] : runs) whole.operations[index] = judge_again(test, run);

@@ -16,7 +16,7 @@ struct Setup;
 namespace redeliver::cli {
 
 struct ReviewOptions {
-    /// The output folder of a test run, or its evidence file.
+    /// The output folder of `redeliver test`, or the file in it that stores the trials.
     std::optional<std::string> source = {};
     std::vector<std::string> ignored = {};
     std::optional<std::string> accepted = {};
@@ -30,8 +30,8 @@ struct ReviewOptions {
 /// Declares the options of `redeliver review`. Parsing the command line then fills `options`.
 void add_review_syntax(Syntax command, ReviewOptions& options);
 
-/// `redeliver review`: evaluates the stored evidence of a test run again, without starting any
-/// worker.
+/// `redeliver review`: evaluates the evidence (the stored trials) of `redeliver test` again,
+/// without starting any worker.
 ExitCode review(const ReviewOptions& options, Streams& streams);
 
 /// The evidence hides the secrets in the commands of `setup`, but a case needs the real commands to

@@ -35,8 +35,8 @@ ReviewDialog::Reply ReviewDialog::ask(const std::string& prompt) {
     return Reply::skip;
 }
 
-/// Appends to the accept file. Preserves its existing lines, comments and line endings, and writes
-/// through a symlink instead of replacing it.
+/// Appends to the --accept file. Preserves its existing lines, comments and line endings, and
+/// writes through a symlink instead of replacing it.
 void ReviewDialog::append(const std::string& lines) const {
     namespace fs = std::filesystem;
     const fs::path path = fs::weakly_canonical(fs::absolute(file_));

@@ -9,8 +9,8 @@
 
 namespace redeliver::cli {
 
-/// The interactive part of `redeliver review`. Each reply is written to the accept file at once, so
-/// Ctrl-C loses none.
+/// The interactive part of `redeliver review`. Each answer is written at once to the --accept file,
+/// which holds the user's answers and known violations, so Ctrl-C loses none.
 class ReviewDialog {
 public:
     ReviewDialog(std::string file, std::istream& in, Streams& streams)
@@ -19,8 +19,8 @@ public:
     /// This method and the two below return whether they changed the accept file. Nothing is asked
     /// twice.
     bool ask_questions(const tester::Summary& summary);
-    /// If a finding differs in only one place, such as a table, asks whether that place is best
-    /// effort and need not be exact.
+    /// If a trial's data differs from the baseline in only one place, such as a table, asks whether
+    /// that place is best effort and need not be exact.
     bool offer_places(const tester::Result& result);
     bool offer_endings(const tester::Result& result);
 

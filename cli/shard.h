@@ -28,7 +28,7 @@ std::string journal_build();
 /// Returns `header` with the build and the checksum of the stories filled in.
 JournalHeader with_stories(JournalHeader header, std::span<const Selected> stories);
 
-/// One story's part of the journal that a shard writes.
+/// Reads and appends one story's trial results in the shard's journal file.
 class ShardJournal final : public scenarios::Journal {
 public:
     ShardJournal(JournalFile& file, std::uint64_t story) : file_(file), story_(story) {}

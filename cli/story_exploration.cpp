@@ -99,8 +99,8 @@ void StoryExploration::examine_violations(std::size_t most,
     }
 }
 
-/// Returns the trial to show for a violated promise. The trials of an enumeration all have a fault,
-/// so the fault is dropped if the promise also breaks without it.
+/// Returns the trial to show for a violated promise. With --strategy enumerate, the trial's faults
+/// are dropped if the promise also breaks without them.
 scenarios::Finding StoryExploration::example_of(const scenarios::ExploredPromise& promise) {
     const scenarios::Finding& example = promise.example.value();
     if (options_.strategy != ExploreOptions::Strategy::enumerate) return example;
@@ -118,7 +118,7 @@ bool StoryExploration::prints_all_fixes() const {
 const explore::ExplainedCase* StoryExploration::explain(std::string_view promise,
                                                         scenarios::Case found) {
     scenarios::Patience patience = explore::brief;
-    // Split the --seconds budget in three: shrinking, trying seeds and the proof each get a third.
+    // If --seconds is short, shrinking, trying seeds and the proof each get a third of it.
     if (options_.seconds && std::chrono::seconds(*options_.seconds) < 3 * patience.length())
         patience.time = std::chrono::milliseconds(std::chrono::seconds(*options_.seconds)) / 3;
     const bool has_all_faults = options_.variants.empty() && options_.left_out.empty();
@@ -142,8 +142,8 @@ const explore::ExplainedCase* StoryExploration::explain(std::string_view promise
     return &explained_.emplace_back(*std::move(explained));
 }
 
-/// Without a file, no command replays the shrunk case. So the summary keeps its fixes, but
-/// describes the trial that was found, with the same names and times as the replay.
+/// Without --out, no file is saved, and no command replays the shrunk case. So the summary keeps
+/// its fixes, but describes the trial that was found, with the same names and times as the replay.
 void StoryExploration::describe_original(explore::ExplainedCase& explained) {
     const scenarios::Case& original = explained.shrunk.best = explained.original;
     explained.result =

@@ -23,8 +23,8 @@ public:
     StoryExploration(const StoryExploration&) = delete;
     StoryExploration& operator=(const StoryExploration&) = delete;
 
-    /// Runs the trials, or reads their results from the journal. `earlier_seconds` is the time that
-    /// the journal's trials took.
+    /// Runs the trials, or reads the results that shards have stored in `journal`.
+    /// `earlier_seconds` is the time that the journal's trials took.
     const reports::Explored& search(scenarios::Journal* journal, double earlier_seconds = 0);
     /// Call this once, after `search`. Explains up to `most` of the violated promises. With
     /// `--out`, it also explains up to `most` of those that the story expects to break, writes a

@@ -7,8 +7,8 @@
 
 namespace redeliver::cli {
 
-/// The stories that mention every word of `subject`, in any case and with any ending. Those that
-/// have the words in their names come first.
+/// The stories that mention every word of `subject`, ignoring letter case and suffixes such as
+/// `-ing`. Some synonyms match too. Those that have the words in their names come first.
 std::vector<scenarios::Scenario> stories_about(std::string_view subject,
                                                std::vector<scenarios::Scenario> stories);
 

@@ -59,7 +59,7 @@ std::string without_number(const std::string& name) {
 
 /// Whether redeliver saved this story as a fix: as `NAME/repaired.json` in an output folder, or as
 /// `CASE-repaired.json` beside the `CASE.json` of `explain --out`. Output folders have no marker,
-/// and a user's story may be called `repaired.json` too, so the place decides.
+/// and a user's story may be called `repaired.json` too, so the file's location decides.
 bool is_saved_fix(const fs::path& path, const JsonValue& story) {
     if (path.extension() != ".json") return false;
     constexpr std::string_view beside_case = "-repaired";

@@ -8,7 +8,7 @@
 #include "cli/command_info.h"
 
 /// A thin wrapper around CLI11 for declaring commands, options and their help. In this folder,
-/// only syntax.cpp includes CLI11, which takes longer to compile than all the rest together.
+/// only syntax.cpp includes CLI11, which is slow to compile.
 namespace CLI {
 class App;
 class Option;

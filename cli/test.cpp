@@ -125,7 +125,8 @@ private:
         return ExitCode::as_expected;
     }
 
-    /// Each operation gets the files of a whole run, in a folder of its own.
+    /// Writes a full set of reports for each operation (an HTTP request of a --flow script), each
+    /// in a folder of its own.
     void keep_operations(const tester::FlowSurvey& survey, Writing& writing) {
         for (std::size_t i = 0; i < survey.operations.size(); ++i) {
             const tester::Result& own = result_.operations.at(i);
@@ -185,7 +186,8 @@ private:
         keep_reports(campaign, examples);
     }
 
-    /// Writes the files first: after SIGHUP, nobody may be reading the output.
+    /// Writes the files, and then prints the summary. The files come first, because after SIGHUP
+    /// the terminal may be gone.
     ExitCode write_campaign(const tester::CampaignResult& campaign) {
         Writing writing;
         keep_files(campaign, writing);
@@ -217,7 +219,8 @@ private:
                          result_.failure ? result_.failure->what() : "");
     }
 
-    /// A run without findings needs no output folder, so a failure to write is only a note.
+    /// Writes the index page and the files for CI. A write error only becomes a note, because a run
+    /// without findings needs no output folder.
     void keep_reports(const tester::CampaignResult& campaign,
                       const std::vector<reports::FindingReport>& examples) try {
         words_.index_page = files_.keep_reports(whole_run(campaign, examples));

@@ -12,7 +12,7 @@ namespace redeliver::cli {
 
 using TestOptions = tester::Options;
 
-/// `redeliver test`: runs the user's real worker processes under every single fault.
+/// `redeliver test`: runs the user's real worker processes and injects faults into them.
 ExitCode test(const TestOptions& options, Streams& streams);
 
 /// Prints a result that `redeliver review` has found, and writes its reports.

@@ -47,8 +47,8 @@ void TestCheckpoint::save(const tester::Result& so_far) {
 void TestCheckpoint::save_evidence(const tester::Result& result, const fs::path& folder) {
     if (result.stored && saved_evidence_.insert(result.stored).second)
         write_evidence_file(*result.stored, options_, typed_, folder);
-    // Remember only the evidence of finished operations. Later checkpoints pass that in again, and
-    // it need not be rewritten.
+    // Remember only finished results. With --flow, later checkpoints pass in those of earlier HTTP
+    // requests again, and their stored trials need not be rewritten.
     if (result.summary.stopped == tester::not_ended) saved_evidence_.erase(result.stored);
 }
 

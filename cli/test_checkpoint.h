@@ -22,7 +22,8 @@ public:
 
     /// Replaces the reports of an earlier run with ones that say "incomplete".
     void begin();
-    /// Writes the reports and the evidence for the trials so far. Throws OutputError.
+    /// Writes the reports for the trials so far, and the data for `redeliver review`. Throws
+    /// OutputError.
     void save(const tester::Result& so_far);
     /// Records in the reports that the run ended without a result, and why.
     void give_up(const std::string& reason);

@@ -122,7 +122,7 @@ private:
     Save save_;
     /// The user's setup, plus what the run has detected by itself.
     tester::Setup setup_;
-    /// In a test with flows, the prefix that names the current operation, such as `POST /orders: `.
+    /// With --flow, the prefix that names the HTTP request under test, such as `POST /orders: `.
     std::string operation_;
     bool has_first_ = false;
 };

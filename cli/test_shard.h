@@ -26,8 +26,8 @@ void write_test_shard(const TestOptions& options, const reports::WorkerRun& run,
 /// Makes the shard's own reports say that they are about only a part of the run.
 void mark_as_shard(const TestOptions& options, reports::CampaignWords& words);
 
-/// Writes the list of operations of a test with flows. `review` reads it, and `merge` reads it in
-/// place of shard.json.
+/// Writes the list of the HTTP requests that were found in the user's --flow scripts. `review`
+/// reads it, and `merge` reads it in place of shard.json.
 void write_survey_file(const TestOptions& options, const tester::FlowSurvey& survey,
                        const std::string& typed);
 

@@ -116,8 +116,8 @@ reports::FindingReport WorkerFiles::keep(const tester::Finding& finding,
     if (const auto& application = finding.record.application) {
         const fs::path copies = folder / "changed-files";
         std::error_code ignored;
-        // The evidence does not contain the changed files, so a review keeps the copies that the
-        // original run made.
+        // The stored trials do not contain the changed files, so `redeliver review` keeps the
+        // copies that the original run made.
         if (!are_for_review()) fs::remove_all(copies, ignored);
         for (const auto& [path, bytes] : application->files)
             write_file(fs::absolute(copies) += path, bytes);

@@ -32,7 +32,7 @@ public:
     enum class Use : std::uint8_t { test, review };
 
     explicit WorkerFiles(const TestOptions& options, Use use = Use::test);
-    /// The files of one operation within the run `whole`.
+    /// The files for one HTTP request of a --flow script, within the run `whole`.
     WorkerFiles(const TestOptions& options, const WorkerFiles& whole)
         : WorkerFiles(options, whole.use_) {
         began_ = whole.began_;

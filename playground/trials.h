@@ -16,7 +16,8 @@ namespace redeliver::playground {
 /// Tries the story's seeds with its own faults, as `run` does.
 reports::Json run_seeds(const scenarios::Scenario& story, const Progress& progress);
 
-/// Tries every single fault of these kinds, or of all kinds, as `explore` does.
+/// Tries each fault of these kinds, one at a time, as `explore` does. An empty list means the
+/// default kinds.
 reports::Json prove(const scenarios::Scenario& story, std::vector<scenarios::FaultVariant> kinds,
                     const Progress& progress);
 

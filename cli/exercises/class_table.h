@@ -15,10 +15,11 @@ struct Student {
     std::vector<Marks> marks = {};
 };
 
-/// Why the student lost points, one line for each reason.
+/// Why the student lost points, as a list with one item for each reason. The grader's notes follow.
 std::string reason_lines(const Student& student, const reports::Look& look);
 
-/// A column for each exercise, or for each part if there is only one exercise.
+/// A table of points, with a row for each student. After the total comes a column for each
+/// exercise, or for each of its requirements (`Part`) if there is only one exercise.
 std::string class_table(std::span<const Student> students, const reports::Look& look);
 
 /// A row for each student: the points for every part, the total, the maximum and the reasons.

@@ -18,7 +18,7 @@ std::string task_sheet(const Exercise& exercise, const Answer& starter);
 /// The file name of the client library, such as `client.py`.
 std::string client_file(const Language& language);
 
-/// The paragraphs of the task, and one about the steps that an answer must keep.
+/// The paragraphs of the task, and one for each handler step that an answer must keep.
 std::vector<std::string> task_of(const Exercise& exercise);
 
 }  // namespace redeliver::cli::exercises

@@ -10,7 +10,7 @@ namespace redeliver::cli::exercises {
 /// What one student earned in one exercise.
 struct Marks {
     const Exercise* exercise = nullptr;
-    std::vector<std::uint64_t> points = {};  ///< The points earned for each part.
+    std::vector<std::uint64_t> points = {};  ///< One entry for each of `exercise->parts`.
     std::vector<std::string> reasons = {};   ///< Why points were lost.
     std::vector<std::string> notes = {};     ///< Remarks that cost no points.
 

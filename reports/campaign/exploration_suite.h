@@ -20,7 +20,7 @@ struct ExploredStory {
 
 scenarios::Conclusion worst_outcome(std::span<const ExploredStory> suite);
 
-/// The story's name and outcome, and below them what was tried.
+/// The story's name and outcome. If the outcome is as expected, what was tried follows below.
 std::string suite_row(std::string_view name, std::size_t name_width, const Explored& explored,
                       const Look& look);
 /// `3 stories, 1,204 trials, 1 FAIL in 0.4 s, fingerprint 0123456789abcdef`.

@@ -39,8 +39,8 @@ std::string breaches_text(const std::vector<ReplayableBreach>& breaches, const L
     return text.empty() ? text : text + "\n";
 }
 
-/// Returns a sentence saying that the story's own promises held, if the only violated promises are
-/// implicit ones that the system adds.
+/// Returns a sentence saying that the story's own promises held, if the only required promises that
+/// broke are implicit ones that the system adds.
 std::optional<std::string> own_promises_sentence(const Explored& explored) {
     std::vector<std::string_view> own;
     bool has_implied_broken = false;

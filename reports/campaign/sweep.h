@@ -36,7 +36,7 @@ struct Swept {
 };
 
 /// The text printed before the sweep starts: `typical: 15 combinations × 3 seeds = 45 trials of …`.
-/// A warning follows for each overload. Combinations with the same load share one warning.
+/// A warning follows for each overload. Identical warnings are printed once.
 std::string sweep_plan(const scenarios::Grid& grid, const scenarios::Seeds& seeds,
                        const std::map<std::size_t, scenarios::Overload>& overloads,
                        const Look& look);
@@ -52,9 +52,11 @@ std::string sweep_csv(const Swept& swept);
 std::string lag_csv(const Swept& swept);
 std::string sweep_document(const Swept& swept);
 /// An SVG chart of the share of messages processed twice against the time to recover from a crash.
+/// If no recovery was measured, the x axis shows a varied setting instead.
 std::string sweep_picture(const Swept& swept);
 
-/// Whether a measure counts something that many systems never have. It is shown only if it occurs.
+/// Whether a measure counts something that many systems never have. The terminal table shows it
+/// only if it occurs or --want names it.
 inline bool is_occasional(scenarios::Measure measure) {
     return measure >= scenarios::Measure::dead_letters;
 }

@@ -29,7 +29,7 @@ std::string svg_text(Spot at, std::string_view text, std::string_view anchor = "
                      std::string_view more = "");
 std::string svg_line(Spot from, Spot to, std::string_view colour);
 
-/// The width of a text in the widest of the fonts that a browser may choose.
+/// Estimates the width of a text in the widest of the fonts that a browser may choose.
 double width_of(std::string_view text);
 
 }  // namespace redeliver::reports::svg

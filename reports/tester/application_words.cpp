@@ -125,8 +125,8 @@ std::vector<TableDifference> differences_of(const tester::Finding& finding) {
         return {};
     std::vector<TableDifference> differences = finding.record.application->differences;
     using Kind = TableDifference::Kind;
-    // List first the table that was being written when the fault fired, because the damage spreads
-    // from there.
+    // Prefer the table that was being written when the fault fired, because the damage spreads from
+    // there. The two partitions below take priority over this order.
     std::ranges::stable_sort(differences, {}, [&](const TableDifference& each) {
         const auto writes_it = [&](const tester::Step& step) {
             return step.command.ends_with(" " + each.table);

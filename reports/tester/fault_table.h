@@ -9,8 +9,9 @@
 
 namespace redeliver::reports {
 
-/// Lists the kinds of fault and the steps at which all trials passed, and has a line for each other
-/// step. `step_of` names a trial's step. The index page has the full grid.
+/// Formats a terminal table: the kinds of fault, the steps that passed or were not fully tried, and
+/// then a line for each step and outcome other than a pass. `step_of` names a trial's step. The
+/// index page has the full grid.
 std::string fault_table(const std::vector<tester::Tried>& trials,
                         const std::vector<tester::PlannedFault>& untried,
                         const std::function<std::string(const tester::Tried&)>& step_of,

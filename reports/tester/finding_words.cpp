@@ -31,7 +31,8 @@ std::string evidence_of(const Record& record) {
                        record.has_worker_clock ? "on the workers'" : "of real time");
 }
 
-/// When a fault is injected, in the form that its sentence needs.
+/// The words that say when a fault is injected, such as `the first XACK` or `right away`. They
+/// replace the `{}` in the fault's sentence.
 std::string moment_of(const tester::PlannedFault& planned, bool names_service) {
     tester::Step at = planned.at;
     if (!names_service) at.service.clear();
@@ -196,8 +197,8 @@ std::string role_of(const tester::Step& step, const tester::Finding& finding) {
     return is_library ? who + " updates its own records" : "its " + step.command;
 }
 
-/// Says when the fault fired. For a kill, names the steps before and after it, because a kill
-/// anywhere between those two has the same effect.
+/// Says when the fault fired. For most kills, names the steps before and after the kill, because a
+/// kill anywhere between those two has the same effect.
 std::string when_of(const tester::Finding& finding) {
     const tester::Window& window = finding.window;
     const auto& fault = finding.plan.fault;
@@ -366,7 +367,7 @@ FindingReport in_words(const tester::Finding& finding) {
 std::vector<Bug> bugs_of(const std::vector<FindingReport>& findings) {
     std::vector<Bug> bugs;
     for (const FindingReport& told : findings) {
-        // A service that exits or stops consuming does so whichever operation is under way.
+        // A service that exits or stops consuming does so whichever request is under test.
         const bool is_about_service = !told.finding->breach.service.empty();
         const auto same = std::ranges::find_if(bugs, [&](const Bug& each) {
             return !told.cause.name.empty() && each.first->cause == told.cause &&

@@ -26,7 +26,7 @@ struct FindingReport {
     /// The folder with the files that the trial has written, if there are any.
     std::string files = {};
 
-    /// In a test with flows, the operation under test, such as `POST /orders/{id}/pay`.
+    /// With --flow, the HTTP request under test, such as `POST /orders/{id}/pay`.
     std::string operation = {};
 
     std::string sentence = {};
@@ -46,10 +46,10 @@ struct FindingReport {
     std::string advice = {};
     std::string lesson = {};
     /// The events around the fault. Shown in place of the four fields above if the cause is not
-    /// recognised.
+    /// recognised, unless `race_steps` is set.
     std::vector<std::string> facts = {};
     std::vector<std::string> rows = {};
-    /// A shorter form of `rows` for the terminal, with only the key and the cells that differ.
+    /// A shorter form of `rows` for the terminal, which leaves out less informative cells.
     std::vector<std::string> short_rows = {};
     /// Only for a race between two requests.
     std::vector<std::string> race_steps = {};
@@ -57,7 +57,8 @@ struct FindingReport {
     std::vector<std::string> questions = {};
     /// If a worker has exited or stopped consuming, the lines of its output that show why.
     std::optional<std::vector<std::string>> output = {};
-    /// Whether the sentence names one of several places that may show effects.
+    /// Whether the sentence names the table, key or topic in which an effect is missing or
+    /// repeated.
     bool names_place = false;
 };
 /// Builds the texts for a finding. The caller fills in the message keys and the file paths.
@@ -69,8 +70,9 @@ struct Bug {
     const FindingReport* first = nullptr;
     std::vector<const FindingReport*> others = {};
 };
-/// Groups findings into bugs by recognised cause, service and operation. A finding without a
-/// recognised cause is a bug of its own. The exits of a service are one bug across all operations.
+/// Groups findings into bugs by recognised cause, service and `operation`. A finding without a
+/// recognised cause is a bug of its own. For a finding about a service itself, such as its exit,
+/// `operation` is ignored.
 std::vector<Bug> bugs_of(const std::vector<FindingReport>& findings);
 
 /// The title of the cause, or else the damage.

@@ -5,7 +5,8 @@
 
 #include "reports/tester/summary.h"
 
-/// What reports say about the operations of flows.
+/// What reports say about operations. An operation is an HTTP request that writes, sent by one of
+/// the user's --flow scripts.
 namespace redeliver::reports {
 
 OperationLine operation_line(const tester::FoundOperation& found, const tester::Result& result);

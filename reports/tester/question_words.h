@@ -12,10 +12,10 @@ namespace redeliver::reports {
 std::string question_text(const tester::Question& question);
 /// Warns what a wrong answer costs: `A wrong yes would hide work that is counted twice.`
 std::string risk_text(const tester::Question& question);
-/// The accept-file lines that answer the question with yes.
+/// The lines that the user adds to the --accept file to answer the question with yes.
 std::vector<std::string> answer_lines(const tester::Question& question);
-/// Tells the user how to answer questions. `can_review` is true only for applications, because only
-/// their tests store the evidence that `redeliver review` needs.
+/// Tells the user how to answer questions. `can_review` is true only for applications, because
+/// `redeliver test` stores the trials for `redeliver review` only for them.
 std::string how_to_answer(bool can_review);
 
 /// Notes on the user's input that the verdict depends on: `ignored: metrics.*`, `answered: …`

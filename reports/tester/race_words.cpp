@@ -15,8 +15,8 @@ namespace {
 using tester::OverlapEvent;
 using Pair = std::array<std::string, 2>;
 
-/// One row for each step, with the held request on the left and the other on the right. Long lists
-/// keep only the steps closest to the hold.
+/// One row for each step, with the held (paused) request on the left and the other on the right.
+/// Long lists keep only the steps closest to the hold.
 std::vector<Pair> step_rows(const tester::Record& record) {
     constexpr std::ptrdiff_t most_per_phase = 6;
     const std::vector<OverlapEvent> events = tester::overlap_events(record);
@@ -40,7 +40,8 @@ std::vector<Pair> step_rows(const tester::Record& record) {
     return rows;
 }
 
-/// Names a serial order of the two requests, such as `held, then other` or `only held`.
+/// Names a serial order of the two requests, such as `held, then other` or `only held`. `held` is
+/// the request that was paused during the race.
 std::string order_text(const tester::Calls& order, const std::vector<tester::SentCall>& calls) {
     const tester::Call held = calls.end()[-2].call;
     if (order.size() == calls.size())

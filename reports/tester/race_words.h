@@ -6,8 +6,8 @@
 #include "model/table.h"
 #include "tester/history/record.h"
 
-/// The texts that reports print about two overlapping requests. The lines and tables are empty for
-/// any other trial.
+/// The texts that reports print about two overlapping requests: redeliver holds (pauses) one of
+/// them while the other runs. The lines and tables are empty for any other trial.
 namespace redeliver::reports {
 
 /// Describes the request that overlaps the held one, such as `one with another key runs`.
@@ -17,7 +17,7 @@ std::vector<std::string> race_step_lines(const tester::Record& record);
 /// Compares the result of the overlap with the result of each serial order of the requests. Shows
 /// only the tables that differ.
 std::vector<std::string> race_ending_lines(const tester::Record& record);
-/// The steps and the endings of the race, as tables for an HTML page.
+/// The steps of the race and the data changes of each order, as tables for an HTML page.
 std::vector<model::Table> race_tables(const tester::Record& record);
 
 }  // namespace redeliver::reports

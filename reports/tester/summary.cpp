@@ -195,7 +195,8 @@ bool has_only_questions(const CampaignResult& result, const CampaignWords& words
                0;
 }
 
-/// One line in place of the tables, for a run that has found nothing.
+/// One line that counts the trials, faults and steps. The short summary prints it in place of the
+/// fault tables.
 std::string passed_trials(const CampaignResult& result, const CampaignWords& words,
                           const Look& look) {
     const std::vector<Tried> all = every_trial(result);
@@ -214,8 +215,8 @@ std::string passed_trials(const CampaignResult& result, const CampaignWords& wor
                     look);
 }
 
-/// The text of a gap, without its list of the requests that got no fault. The HTML page has that
-/// list.
+/// The text of a gap (something that was not tested), without its list of the requests that got no
+/// fault. The HTML page has that list.
 std::string_view without_names(const tester::Gap& gap) {
     const std::string_view text = gap.text;
     return gap.kind == tester::Gap::Kind::requests ? text.substr(0, text.find(": ")) : text;
@@ -223,7 +224,8 @@ std::string_view without_names(const tester::Gap& gap) {
 
 /// Lists what was not tested, one gap per line. Gaps that limit the result come first. Other gaps
 /// about faults or requests come last, and without --verbose they only fill the list up to three
-/// lines. All remaining kinds, such as servers and effects, are always shown.
+/// lines. Gaps about options are left out, because summary() prints them as notes. The remaining
+/// kinds are always shown.
 std::string gap_lines(const CampaignWords& words, const Look& look) {
     using Kind = tester::Gap::Kind;
     constexpr std::size_t room = 3;
@@ -276,7 +278,8 @@ std::string limits_of(const CampaignWords& words) {
 std::string run_verdict(const CampaignResult& result, const CampaignWords& words) {
     const std::vector<Tried> all = every_trial(result);
     if (words.passes && all.empty() && words.shard) return "no fault belongs to it";
-    // A run passes without any trial only if it is one operation of a flow.
+    // A whole test without fault trials is inconclusive. So this result is for just one HTTP
+    // request of a --flow script.
     if (words.passes && all.empty())
         return "no fault was injected: the chosen kinds have no injection point";
     if (words.passes)
@@ -399,7 +402,7 @@ std::string inferred_line(const tester::Baseline& baseline, const Look& look) {
 
 std::string summary(const CampaignResult& result, const CampaignWords& words,
                     const std::vector<FindingReport>& findings, const Look& look) {
-    // A test with flows prints no fault tables here, because each operation's page has its own.
+    // With --flow, print no fault tables: each HTTP request under test has them on its own page.
     const bool is_short =
         !words.operations.empty() ||
         ((words.passes || has_only_questions(result, words)) && !words.is_verbose);

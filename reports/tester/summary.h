@@ -33,7 +33,7 @@ struct RecordFacts {
 };
 RecordFacts record_facts(const tester::CampaignResult& result);
 
-/// One row in the table of operations of a test with flows.
+/// One row in the table of operations: the HTTP requests under test, from the --flow scripts.
 struct OperationLine {
     std::string name = {};
     /// `outcome` is `passed`, `failed`, `inconclusive` or `skipped`. `text` gives the details.
@@ -72,7 +72,8 @@ std::string summary(const tester::CampaignResult& result, const CampaignWords& w
 
 std::string question_lines(const tester::Question& question, const Look& look);
 
-/// Why the run passed, or why it is incomplete. Empty if the findings say it all.
+/// Why the run passed, or why it is incomplete. Empty if the run has a confirmed finding and did
+/// not stop early.
 std::string result_text(const tester::CampaignResult& result, const CampaignWords& words);
 
 /// The lines of a failed worker's output that name the cause.

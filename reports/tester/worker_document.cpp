@@ -105,8 +105,8 @@ Json json_of(const FindingReport& told) {
     if (!told.rows.empty()) json.add("rows", told.rows);
     if (!told.race_steps.empty()) json.add("overlap_steps", told.race_steps);
     if (!told.race_endings.empty()) json.add("overlap_endings", told.race_endings);
-    // `suggested_ignores` and `questions` are written even if empty, because programs written for
-    // older reports expect them.
+    // A finding about rows gets `suggested_ignores` and `questions` even if they are empty, because
+    // programs written for older reports expect them.
     const bool is_about_rows =
         !told.rows.empty() || finding.breach.promise == tester::Promise::none_different;
     if (is_about_rows) json.add("suggested_ignores", std::vector<std::string>());

@@ -37,7 +37,7 @@ struct FaultGrid {
 };
 
 std::vector<FaultGrid> grids_of(const WorkerRun& run) {
-    // A test with flows has no overall grid, because each operation's page has its own.
+    // With --flow there is no overall grid: each HTTP request under test has one on its own page.
     if (!run.words.operations.empty()) return {};
     const tester::CampaignResult& result = run.result;
     std::vector<FaultGrid> grids;

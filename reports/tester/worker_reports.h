@@ -23,7 +23,7 @@ struct WorkerRun {
 };
 
 /// Returns the HTML index page: the findings, and the tables of faults and steps. A cell with a
-/// violation links to a trial.
+/// violation links to its example trials, if they have a page.
 std::string worker_index(const WorkerRun& run);
 
 /// A test case for each finding and for each cell of the tables. The file has a failure or an error

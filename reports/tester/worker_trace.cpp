@@ -196,8 +196,9 @@ std::string_view name_of(Promise promise) {
     return "";
 }
 
-/// The last event that concerns the violation's message. If the violation has no message, the last
-/// event in which a worker exited or stopped consuming.
+/// The last event that concerns the violation's message. For a repeated, overtaken or late message,
+/// only effects and data comparisons count. If the violation has no message, the last event in
+/// which a worker exited or stopped consuming.
 const Event* last_about(const Record& record, const Breach& breach) {
     const Event* last = nullptr;
     for (const Event& event : record.events) {

@@ -13,8 +13,8 @@ struct WorkerTrial {
     std::string broker;   ///< The broker's description, such as `the built-in Redis`.
     std::string command;  ///< The worker's command line.
     std::string replay;   ///< The command that runs the trial again.
-    /// The message keys that reports show (`o-1`, `o-2`) in place of the real ones, which differ in
-    /// every trial.
+    /// The message keys that reports show (`o-1`, `o-2`) in place of the real ones, which can
+    /// differ from trial to trial.
     std::vector<std::string> shown_keys;
 };
 
