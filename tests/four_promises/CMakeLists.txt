@@ -1,6 +1,6 @@
 set(example ${PROJECT_SOURCE_DIR}/examples/four-promises)
 add_subdirectory(${example} example)
-add_command_test(FourPromises quick four-promises_test four-promises_test)
+add_command_test(ChatAppExample quick four-promises_test four-promises_test)
 foreach(program IN ITEMS four-promises four-promises_test)
     target_compile_options(${program} PRIVATE -O0)
 endforeach()
