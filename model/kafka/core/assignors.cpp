@@ -129,8 +129,9 @@ Assignment balance_partitions(const SubscriptionIndex& index) {
     return with_sorted_partitions(std::move(assignment));
 }
 
-/// Gives all members the same number of partitions. The remainder goes first to members that
-/// already own more than that number, and then to the last members in id order.
+/// Gives each member a quota of partitions / members, rounded down. The remaining partitions go one
+/// each, first to members that already own more than the quota, and then to the last members in id
+/// order.
 Assignment fill_equal_quotas(const SubscriptionIndex& index) {
     auto [assignment, unassigned] = index.split();
     std::size_t total = unassigned.size();

@@ -30,8 +30,9 @@ Assignment assign_range(const std::vector<Subscription>& subscriptions,
 Assignment assign_cooperative_sticky(const std::vector<Subscription>& subscriptions,
                                      const std::vector<std::int32_t>& partitions_by_topic);
 
-/// The coordinator's default in the consumer protocol. It is balanced and sticky, and assigns every
-/// partition. If the members subscribe to different topics, Kafka may choose other partitions.
+/// The coordinator's default in the consumer protocol. It assigns every partition of the subscribed
+/// topics evenly, and prefers to leave each with its owner. If the members subscribe to different
+/// topics, real Kafka may compute a different assignment.
 Assignment assign_uniform(const std::vector<Subscription>& subscriptions,
                           const std::vector<std::int32_t>& partitions_by_topic);
 

@@ -86,7 +86,7 @@ void ClassicGroup::replace_static_member(RequestId request, const JoinGroup& joi
                             JoinAnswer{.error = Error::fenced_instance_id, .member_id = old_id});
     if (const auto waiting = std::exchange(member.waiting_sync, std::nullopt))
         context.answers.add(*waiting, SyncAnswer{.error = Error::fenced_instance_id});
-    // The old id stays on Kafka's list of members that owe a SyncGroup.
+    // Real Kafka keeps waiting for a SyncGroup from the old id, and rebalances when that times out.
     if (std::exchange(member.owes_sync, false)) has_lost_sync_ = true;
     member.is_new = false;
     renew_session(member, context.now);

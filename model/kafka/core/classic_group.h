@@ -35,7 +35,7 @@ private:
 /// name.
 class ClassicGroup {
 public:
-    /// What a call needs from the coordinator.
+    /// The current time, and the coordinator's list to which the group adds its answers.
     struct Context {
         Instant now;
         ReadyAnswers& answers;
@@ -55,9 +55,9 @@ public:
     /// session, as a heartbeat does.
     Error accept_commit(const GroupMember& sender, Instant now);
     Error validate_transactional_commit(const GroupMember& sender);
-    /// The time from which an offset's retention period runs, or nullopt if the offset must be
-    /// kept. This class cannot read the subscriptions, so a group with members keeps all its
-    /// offsets. Kafka differs: it expires the offsets of topics that no member subscribes to.
+    /// The time at which a committed offset's retention period starts, or nullopt if the offset
+    /// must be kept. This class cannot read the subscriptions, so a group with members keeps all
+    /// its offsets. Kafka differs: it expires the offsets of topics that no member subscribes to.
     std::optional<Instant> unused_since(Instant committed_at) const;
 
     bool is_empty() const { return state_ == State::empty; }

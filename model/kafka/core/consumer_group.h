@@ -18,7 +18,7 @@ namespace redeliver::model::kafka {
 /// it.
 class ConsumerGroup {
 public:
-    /// What a call needs from the coordinator.
+    /// The current time, and the number of partitions of each topic, indexed by topic id.
     struct Context {
         Instant now;
         const std::vector<std::int32_t>& partitions_by_topic;
@@ -107,7 +107,8 @@ private:
     void compute_target(Context context);
 
     bool is_reconciled(const Member& member) const;
-    /// Takes the member one step towards its target. True if its partitions have changed.
+    /// Takes the member one step towards its target assignment. Returns true if its assigned
+    /// partitions have changed.
     bool reconcile(Member& member, const Owned& owned, Instant now);
     Progress next_progress(const Member& member, const Owned& owned) const;
     static Progress without_unsubscribed_topics(const Member& member, const Owned& owned);

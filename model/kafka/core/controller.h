@@ -12,7 +12,8 @@ namespace redeliver::model::kafka {
 /// The KRaft controller: broker sessions, elections, the ISR and the eligible leader replicas.
 class Controller {
 public:
-    /// All brokers start registered and unfenced, each with its id as its incarnation and epoch.
+    /// All brokers start registered and unfenced, and each uses its broker id as its first
+    /// incarnation id and broker epoch.
     Controller(const ClusterConfig& config, std::int32_t brokers, Instant now);
 
     const Metadata& metadata() const { return metadata_; }
@@ -29,7 +30,7 @@ public:
     /// Registers a broker that has restarted after a crash. It stays fenced until its first
     /// heartbeat.
     Registration register_broker(BrokerId broker, std::uint64_t incarnation, Instant now);
-    /// Extends the broker's session, and unfences it.
+    /// Extends the broker's session and unfences the broker, unless `broker_epoch` is stale.
     Error heartbeat(BrokerId broker, std::int64_t broker_epoch, Instant now);
     IsrAnswer alter_partition(BrokerId leader, std::int64_t broker_epoch, TopicPartition partition,
                               const IsrChange& change);

@@ -27,7 +27,8 @@ public:
     Offset end_offset() const { return end_offset_; }
     /// Consumers can read only the records below this offset.
     Offset high_watermark() const { return high_watermark_; }
-    /// The high watermark, or the start of the first open transaction if that is lower.
+    /// `read_committed` consumers can read only below this offset. It is the high watermark, or
+    /// less while a transaction is open or its commit or abort marker is not yet replicated.
     Offset last_stable_offset() const;
     /// The records below this offset are on disk, and survive a power loss.
     Offset flushed_offset() const { return flushed_offset_; }

@@ -22,7 +22,8 @@ struct ClusterConfig {
     Duration replica_lag_time_max = std::chrono::seconds{30};
     Duration broker_session_timeout = std::chrono::seconds{9};
     Truncation truncation = Truncation::leader_epoch;
-    /// KIP-966. Without it, the last replica in the ISR leads again even if it has lost records.
+    /// Enables eligible leader replicas (KIP-966). Without them, the last in-sync replica becomes
+    /// leader again after a crash, even if it has lost records and another replica has them.
     bool has_eligible_leader_replicas = true;
 };
 
@@ -41,7 +42,8 @@ struct PartitionState {
     Epoch partition_epoch = 0;
     std::vector<BrokerId> isr = {};
     std::vector<BrokerId> elr = {};  ///< Eligible leader replicas.
-    /// While the partition has no leader: its last leader. Used only if `elr` is enabled.
+    /// Holds the partition's last leader while it has no leader. Used only with
+    /// `ClusterConfig::has_eligible_leader_replicas`.
     std::vector<BrokerId> last_known_elr = {};
     bool operator==(const PartitionState&) const = default;
 };

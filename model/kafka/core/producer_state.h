@@ -44,7 +44,8 @@ public:
 
     /// Updates the state with a batch that the log appends. Its offsets must be set.
     void append(const RecordBatch& batch);
-    /// The transactions whose markers are below the high watermark become stable.
+    /// Makes the transactions whose markers are below the high watermark stable, so that
+    /// `first_unstable_offset` no longer counts them.
     void stabilize(Offset high_watermark);
     /// Keeps what Kafka writes to a snapshot: open transactions, and each producer's last batch.
     void reduce_to_snapshot();

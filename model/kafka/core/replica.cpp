@@ -111,8 +111,8 @@ void Replica::truncate_to(EpochEnd leaders) {
     if (own.epoch == leaders.epoch) {
         agreed = std::min(own.end_offset, leaders.end_offset);
     } else if (own.epoch != no_epoch) {
-        // This log never had the leader's epoch. The next fetch asks about an earlier one
-        // (KIP-279).
+        // This log has no entry for the epoch in the leader's answer. The next fetch asks about an
+        // earlier one (KIP-279).
         agreed = own.end_offset;
     }
     log_.truncate(agreed, RemovedBatch::Cause::truncation);

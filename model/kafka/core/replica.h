@@ -58,7 +58,8 @@ public:
     /// the next `apply`.
     const PartitionState& state() const { return state_; }
     /// Applies new metadata, in which `state` is this partition's entry. The entry is ignored if it
-    /// is unchanged, or older than the state from the answer to an ISR change.
+    /// is unchanged, or if this replica already has a newer state, such as one from the
+    /// controller's answer to an ISR change.
     void apply(const PartitionState& state, const Metadata& metadata, Instant now);
 
     // Methods for the leader.
@@ -132,7 +133,8 @@ private:
     struct Proposal {
         IsrChange change;
         BrokerId joining = no_broker;
-        /// The controller refused the change as out of date. It stays until new metadata arrives.
+        /// The controller refused the change as out of date or invalid. The proposal is kept, but
+        /// not resent, until new metadata arrives.
         bool awaits_metadata = false;
     };
     /// The lowest sequence number among a producer's batches that were sent to the transaction

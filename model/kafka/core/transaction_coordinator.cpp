@@ -79,7 +79,8 @@ Error TransactionCoordinator::check(const std::string& transactional_id,
     return entry->second.state == State::preparing ? Error::concurrent_transactions : Error::none;
 }
 
-// While markers are being written, even a producer that is fenced is told to try again.
+// Checks whether the producer may add a partition or group to its transaction. While markers are
+// being written, even a fenced producer is told to try again.
 Error TransactionCoordinator::check_addition(const std::string& transactional_id,
                                              ProducerEpoch producer) const {
     const auto entry = transactions_.find(transactional_id);
@@ -94,7 +95,8 @@ TransactionCoordinator::Transaction& TransactionCoordinator::begin(
     if (transaction.state == State::ongoing) return transaction;
     transaction.state = State::ongoing;
     transaction.previous_id = no_producer;
-    // The first scan that finds the transaction older than its timeout aborts it.
+    // Kafka scans for timed-out transactions at fixed intervals, so the abort comes at the first
+    // scan after the timeout.
     const auto scans = (now + transaction.timeout).time_since_epoch() / transaction_scan_interval;
     transaction.aborts_at = Instant{(scans + 1) * transaction_scan_interval};
     deadlines_.emplace(transaction.aborts_at, transactional_id);
@@ -163,7 +165,8 @@ void TransactionCoordinator::decide(const std::string& transactional_id, Transac
     transaction.groups.clear();
 }
 
-// The markers carry the new epoch, so that the partitions refuse the old producer too.
+// Raises the producer's epoch and aborts its transaction. The abort markers carry the new epoch, so
+// that the partitions refuse the old producer too.
 void TransactionCoordinator::fence_and_abort(const std::string& transactional_id) {
     Transaction& transaction = transactions_.at(transactional_id);
     if (transaction.producer.epoch <= last_producer_epoch) ++transaction.producer.epoch;

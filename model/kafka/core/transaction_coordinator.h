@@ -29,9 +29,10 @@ public:
         Error error = Error::none;
         ProducerEpoch producer = {};
     };
-    /// InitProducerId. An empty id asks for an idempotent producer. A known id fences its previous
-    /// producer, and aborts its open transaction first. `current` is set by a producer that only
-    /// wants its own epoch raised. Retry after `concurrent_transactions`.
+    /// Handles InitProducerId. An empty `transactional_id` asks for an idempotent producer. For a
+    /// known id, this aborts any open transaction and fences the previous producer. `current` is
+    /// set by a producer that only wants its own epoch raised. Retry after
+    /// `concurrent_transactions`.
     Initialized init_producer(const std::string& transactional_id, Duration timeout,
                               ProducerEpoch current, Instant now);
     Error add_partitions(const std::string& transactional_id, ProducerEpoch producer,
@@ -49,7 +50,7 @@ public:
     Error end_transaction(const std::string& transactional_id, ProducerEpoch producer,
                           TransactionResult result, Instant now);
 
-    /// All transactions that wait for `markers_written`, in the order in which they were decided.
+    /// The committed or aborted transactions that wait for `markers_written`, oldest first.
     const std::vector<Markers>& pending_markers() const { return pending_markers_; }
     void markers_written(const std::string& transactional_id);
 

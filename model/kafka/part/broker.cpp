@@ -25,8 +25,8 @@ Offset readable_end(const Log& log, Isolation isolation) {
     return isolation == Isolation::read_committed ? log.last_stable_offset() : log.high_watermark();
 }
 
-/// If the log was truncated below the consumer's position, returns the offset at which the two
-/// diverge (KIP-320).
+/// If the log was truncated below the consumer's position, returns the offset at which it diverges
+/// from what the consumer has read (KIP-320). Otherwise returns nullopt.
 std::optional<Offset> divergence_of(const ConsumerFetchRequest::Entry& entry, const Log& log) {
     if (entry.last_epoch == no_epoch) return {};
     const std::deque<RecordBatch>& batches = log.batches();

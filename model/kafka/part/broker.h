@@ -79,7 +79,7 @@ private:
     /// high watermark to the MessageTracker, and wakes the thread that sends ISR changes.
     void follow_up(TopicPartition partition, Replica& replica);
 
-    // The broker's background threads.
+    // The methods below start, update or run the broker's background threads.
     void boot(sim::World& world);
     void keep_session(sim::Process& self);
     void apply(View view);

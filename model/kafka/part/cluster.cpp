@@ -16,8 +16,8 @@ namespace redeliver::model::kafka {
 
 namespace {
 
-/// Hashes a reply for the trial's fingerprint. All empty fetches have the same hash, so that a
-/// fault search can recognise them as idle polls.
+/// Hashes a reply for the trial's fingerprint. All empty fetches have the same hash, so that the
+/// search for faults can recognise repeated fetches that return nothing.
 std::uint64_t content_of(const Reply& reply) {
     auto content = static_cast<std::uint64_t>(reply.error);
     const auto add = [&](Error error, Offset offset) {

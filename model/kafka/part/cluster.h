@@ -24,7 +24,7 @@ class MessageTracker;
 /// Kafka in a simulated trial: brokers called `kafka-1` and so on, and a node called `controller`.
 class Cluster : public Part {
 public:
-    /// What the cluster needs from the system that it is part of.
+    /// Callbacks into the simulated system that contains this cluster.
     struct Host {
         sim::World& world;
         std::function<sim::NodeId(const Part&, sim::NodeSpec)> add_node;
@@ -43,8 +43,9 @@ public:
     void tables(std::vector<Table>& all) const override;
     std::uint64_t changes() const override { return changes_; }
     std::optional<Backlog> backlog() const override;
-    /// Role names by which a fault can target a broker. Plain `leader` and `follower` refer to the
-    /// partition that was last written or polled.
+    /// Role names by which a fault can target a broker. `leader:orders-0` names a partition. Plain
+    /// `leader` and `follower` refer to the partition that a client last produced to or consumed
+    /// from.
     std::vector<std::string> selectors() const override;
     sim::NodeId select(std::string_view selector) const override;
 
@@ -77,8 +78,8 @@ public:
 
     /// A unique number for a member id in the consumer protocol. A real client picks a random id.
     std::uint32_t next_member_number() { return ++members_; }
-    /// Notes that a client may wait up to `longest` for an answer. While work is unfinished,
-    /// `backlog` asks the trial to wait at least that long.
+    /// Notes that a client may wait up to `longest` for an answer. While messages are unfinished,
+    /// `backlog` reports a deadline after that wait, so that the trial does not give up too early.
     void note_wait(Duration longest) {
         waits_until_ = std::max(waits_until_, world().now() + longest);
     }

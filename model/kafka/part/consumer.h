@@ -95,8 +95,8 @@ public:
     /// The consumer's member id and generation, for `Producer::send_offsets_to_transaction`.
     GroupMember group_metadata() const;
 
-    // These do nothing for a partition that is not assigned. A rebalance that takes a partition
-    // away also ends its pause.
+    // These do nothing for a partition that is not assigned. A paused partition is no longer paused
+    // if a rebalance revokes it and it is assigned again.
     void pause(TopicPartition partition);
     void resume(TopicPartition partition);
     void seek(TopicPartition partition, Offset offset);

@@ -83,7 +83,7 @@ void ConsumerThreads::apply_assignment(const std::vector<TopicPartition>& partit
         if (listener_.on_assigned) listener_.on_assigned(added);
     }
     if (config_.protocol != GroupProtocol::consumer) {
-        // A second round gives the revoked partitions to their new owners.
+        // A second rebalance gives the revoked partitions to their new owners.
         must_rejoin_ |= !revoked.empty();
     } else if (!revoked.empty() || !added.empty()) {
         must_report_assignment_ = true;

@@ -28,8 +28,8 @@ ControllerNode::ControllerNode(Cluster& cluster)
                                  place_replicas(id, 0, topics[id].partitions));
         cluster.coordinator().groups().set_partitions(id, topics[id].partitions);
     }
-    // The last broker is the coordinator, while the first leads partition 0. So a story can crash
-    // one role without the other.
+    // At the start, the last broker is the coordinator and the first leads partition 0. With two or
+    // more brokers, a story can therefore crash one role without the other.
     view_ = std::make_shared<ClusterView>(
         ClusterView{controller_.metadata(), cluster.options().brokers});
 }

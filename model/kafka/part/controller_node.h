@@ -26,8 +26,8 @@ public:
     void on_crash(sim::CrashOf /*of*/) override { heartbeats_.clear(); }
     void on_restart() override;
 
-    // Admin commands are meant for brokers, but a story may send one to any Kafka node. The
-    // controller runs only those about groups.
+    // These two methods handle admin commands, which a story may send to any Kafka node. The
+    // controller runs only the commands about consumer groups.
     bool understands(std::string_view words) const override;
     bool obey(std::string_view words, Duration lasts) override;
 
@@ -39,8 +39,8 @@ private:
 
     std::vector<std::vector<BrokerId>> place_replicas(TopicId topic, std::int32_t first,
                                                       std::int32_t total) const;
-    /// Takes a new snapshot of the metadata if it has changed, answers the broker heartbeats that
-    /// are due or lack that snapshot, and sets the timer.
+    /// Takes a new snapshot of the metadata if it has changed, and sets the timer. Answers each
+    /// waiting broker heartbeat whose interval is over or whose broker has older metadata.
     void publish();
     void record_changes(const Metadata& before, const Metadata& after);
     void write_markers(sim::Process& self);

@@ -27,11 +27,11 @@ public:
     void broker_crashed(BrokerId broker);
     /// Answers a request about a group or a transaction, now or later.
     void handle(BrokerId broker, sim::ExchangeId exchange);
-    /// When this broker must call `expire`.
+    /// The time at which this broker must call `expire`, or `Instant::max()` if it need not.
     Instant next_deadline(BrokerId broker) const;
     void expire(BrokerId broker);
     void markers_written(sim::NodeId writer, const Markers& markers);
-    /// Runs an admin command about groups. Returns false if nothing has changed.
+    /// Runs the admin command "join group" or "expel NODE". Returns false if it had no effect.
     bool obey(std::string_view words, Duration lasts);
 
 private:

@@ -249,7 +249,8 @@ std::uint64_t MessageTracker::unfinished() const {
     for (const auto& [group, subscription] : subscriptions_)
         if (subscription.is_open)
             for (const TopicId topic : subscription.topics) sum += lag(group, topic);
-    // Also count the lag of a settling group that has not subscribed: it may still be starting.
+    // Also count the lag of the group that must process a topic, even if it has not subscribed yet:
+    // it may still be starting.
     for (TopicId topic = 0; topic < partitions_.size(); ++topic)
         if (const std::string& group = settling_group(topic);
             settles(group, topic) && !subscriptions_.contains(group))

@@ -25,7 +25,7 @@ inline bool is_aborted(const RecordBatch& batch, const std::vector<AbortedTransa
 }
 
 /// Follows messages through the cluster, and records the trace steps from which promises are
-/// checked. It only observes: the behaviour of brokers and clients does not depend on it.
+/// checked.
 class MessageTracker {
 public:
     explicit MessageTracker(Cluster& cluster);
@@ -73,7 +73,8 @@ public:
     void subscribe(const std::string& group, const std::vector<TopicId>& topics,
                    GroupProtocol protocol);
     /// Notes that a consumer of the group has closed. If the group is empty, the trial stops
-    /// waiting for it, unless it is a settling group (see `settles`).
+    /// waiting for it to catch up. The exception is a group whose commits mark messages as done
+    /// (see `settles`).
     void unsubscribe(const std::string& group);
     /// Whether this group is the topic's settling group: the one whose deliveries and commits count
     /// when promises are checked.
@@ -117,7 +118,7 @@ private:
         /// The batches that `read_committed` consumers can read so far, and their end offset.
         std::deque<RecordBatch> readable = {};
         Offset readable_end = 0;
-        Offset committed = 0;  ///< The highest commit of the settling group.
+        Offset committed = 0;  ///< The highest offset committed by the group in `settles`.
         Offset settled = 0;    ///< Every message below this offset is recorded as done or dropped.
         std::map<std::string, Offset> reset_to = {};  ///< Each group's last offset reset.
     };

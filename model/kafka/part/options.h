@@ -11,7 +11,7 @@
 
 namespace redeliver::model::kafka {
 
-/// What the records of a topic mean to the delivery promises.
+/// The role of a topic's records when promises such as "no message is lost" are checked.
 enum class Holds : std::uint8_t {
     messages,      ///< The records must be processed. This includes retry topics.
     dead_letters,  ///< A message that arrives in this topic counts as dead-lettered.

@@ -88,10 +88,12 @@ public:
     void flush();
 
     /// Fences earlier producers with this `transactional_id`, and aborts their open transaction.
-    /// After an error that `abort_transaction` cannot clear, call it again to start afresh.
+    /// After an error that `abort_transaction` cannot clear, call this method again to start
+    /// afresh.
     Error init_transactions();
     void begin_transaction();
-    /// The offsets are committed if the transaction is. `member` is `Consumer::group_metadata()`.
+    /// Adds a consumer's offsets to the transaction, so that they are committed only if it commits.
+    /// Pass `Consumer::group_metadata()` as `member`.
     Error send_offsets_to_transaction(const std::vector<PartitionOffset>& offsets,
                                       const GroupMember& member);
     Error commit_transaction();

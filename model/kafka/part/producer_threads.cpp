@@ -144,8 +144,8 @@ void ProducerThreads::run_receiver(sim::Process& self, BrokerId broker) {
         link.in_flight.pop_front();
         if (is_closed_) return;
         const auto* const results = std::get_if<std::vector<AppendResult>>(&reply.body);
-        // Refresh the metadata even with `acks=0`. A real broker then closes the connection on an
-        // error, which also makes the client refresh.
+        // Refresh the metadata after these errors, even with `acks=0`. With `acks=0`, a real broker
+        // sends no response but closes the connection, which also makes the client refresh.
         if (results == nullptr ||
             std::ranges::count(*results, Error::not_leader_or_follower, &AppendResult::error) > 0)
             refresh_metadata();
@@ -165,7 +165,8 @@ void ProducerThreads::handle_result(const Batch& batch, const AppendResult& resu
     Queue& queue = queues_.at(batch->partition);
     bool may_retry = is_retriable(error);
     if (error == Error::out_of_order_sequence_number || error == Error::unknown_producer_id) {
-        // Either an earlier batch has to be sent again first, or the log has lost one.
+        // The broker expected another sequence number. Either an earlier batch has to be sent again
+        // first, or the log has lost one.
         const bool is_first = batch == queue.batches.front();
         may_retry = !is_first || !is_transactional();
         queue.has_gap |= is_first && !is_transactional();

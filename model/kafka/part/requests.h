@@ -26,10 +26,10 @@ using View = std::shared_ptr<const ClusterView>;
 /// `auto.offset.reset`
 enum class OffsetReset : std::uint8_t { latest, earliest };
 
-/// Marks a waiting fetch as outdated. A real fetch that finds nothing returns after
-/// `fetch.max.wait.ms`, and is sent again. To make idle time cheap, one simulated fetch replaces up
-/// to ten of those. The sender sets this flag once its next real fetch would differ, and the broker
-/// then answers at the next multiple of that wait.
+/// Tells the broker that the sender of a waiting fetch wants to send a different one. A real fetch
+/// that finds nothing returns after `fetch.max.wait.ms`, and is sent again. To make idle time
+/// cheap, one simulated fetch replaces up to ten of those. The sender sets this flag once its next
+/// real fetch would differ, and the broker then answers at the next multiple of that wait.
 using OutdatedFlag = std::shared_ptr<bool>;
 
 struct MetadataRequest {};
@@ -178,7 +178,8 @@ inline constexpr std::array<std::string_view, std::variant_size_v<Request>> oper
     "AlterPartition",
     "CreatePartitions"};
 
-/// The body is valid if there is no error. Its vectors are in the order of the request's entries.
+/// The reply to a `Request`. The body is valid if there is no error. Its vectors are in the order
+/// of the request's entries.
 struct Reply {
     Error error = Error::none;
     std::variant<std::monostate, View, std::int64_t, std::vector<AppendResult>,

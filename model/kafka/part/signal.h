@@ -6,7 +6,7 @@
 
 namespace redeliver::model::kafka {
 
-/// A condition variable for the processes of one node. Waiting for it does not keep a trial alive.
+/// A condition variable for the processes of one node. A trial may end while processes wait for it.
 class Signal {
 public:
     /// Returns at the next `notify`, or at the deadline.

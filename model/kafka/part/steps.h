@@ -23,8 +23,8 @@ struct RecordStep {
     Name detail;           ///< A group, an error or the `acks` setting, depending on the kind.
 };
 
-// Several of these steps describe the same event. They differ only in their `Meaning` for the
-// promises, which depends on the topic and the group.
+// Some events have several step kinds, such as `Delivered` and `Polled`. The topic and the consumer
+// group decide which kind is recorded, and so how promises count the event.
 using Appended = RecordStep<0>;
 using DuplicateIgnored = RecordStep<1>;
 using Published = RecordStep<2>;     ///< A record in a message topic became readable.
@@ -39,7 +39,7 @@ using OffsetCommitted = RecordStep<10>;
 using CommitRefused = RecordStep<11>;
 using Truncated = RecordStep<12>;   ///< One replica truncated the record from its log.
 using Unflushed = RecordStep<13>;   ///< One replica lost the record in a power failure.
-using RecordLost = RecordStep<14>;  ///< The new leader lacks a readable message that is not done.
+using RecordLost = RecordStep<14>;  ///< The new leader lacks a message still to be processed.
 using Expired = RecordStep<15>;
 using Skipped = RecordStep<16>;
 

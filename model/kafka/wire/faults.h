@@ -6,7 +6,7 @@
 #include "model/server.h"
 #include "model/worker_fault.h"
 
-/// The faults that `redeliver test` can inject with Kafka.
+/// The faults that `redeliver test` can inject with Kafka, besides those for every broker.
 namespace redeliver::model::kafka::wire::faults {
 
 inline constexpr WorkerFault failed = {.name = "failed",
@@ -74,7 +74,7 @@ inline void inject_and_kill(FaultControls& controls) {
     controls.kill();
 }
 
-// The next two faults lose messages if `auto.offset.reset=latest`, the default of most clients.
+// The next two faults can lose messages if `auto.offset.reset=latest`, the default of most clients.
 
 inline constexpr WorkerFault no_committed_offset = {
     .name = "no committed offset",

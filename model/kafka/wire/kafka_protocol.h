@@ -17,9 +17,10 @@ namespace redeliver::model::kafka::wire {
 
 /// The built-in Kafka broker that `redeliver test` runs real workers against.
 ///
-/// Only four kinds of request can be steps, at which faults are injected: a Fetch that gives a
-/// partition's owner records of this trial, a commit that would move the offset past such records,
-/// a Produce, and an EndTxn. The broker serves all other requests without counting them as steps.
+/// A step is a request at which faults can be injected. Only four kinds of request can be steps: a
+/// Fetch that gives a partition's owner records of this trial, a commit that would move the offset
+/// past such records, a Produce, and an EndTxn. The broker serves all other requests without
+/// counting them as steps.
 class KafkaProtocol final : public model::Server, public Inbox, public Outlet {
 public:
     explicit KafkaProtocol(Options options);
@@ -87,19 +88,21 @@ private:
         bool is_logging_in = false;
         Response result = {};
     };
-    /// What an open transaction has written and consumed. Its EndTxn step is attributed to these
-    /// messages.
+    /// What an open transaction has written and consumed. Its EndTxn request counts as work on
+    /// these messages.
     struct Transaction {
         std::vector<std::string> texts = {};
         std::vector<std::string> item_ids = {};
         std::string topic = {};
     };
 
-    // protocol_steps.cpp: these classify a request as a step, without executing it.
+    // protocol_steps.cpp: these decide whether faults can be injected at a request, and which
+    // messages it touches. They do not execute it.
     void describe(const wire::Request& request, Client& client, bool is_misdirected);
     void describe_fetch(const Value& body, Client& client);
     void describe_commit(const wire::Request& request, model::Request& step);
-    /// The worker's partitions of the step's topic in which nothing of this trial is committed.
+    /// The worker's partitions in which no record of this trial is committed. Only the topic of the
+    /// client's current request is considered.
     std::vector<TopicPartition> uncommitted_partitions(const Client& client);
 
     Node& node() { return endpoint_->node(); }
@@ -124,10 +127,11 @@ private:
     /// partitions round-robin by this number, not by hash, so that every trial has the same steps.
     std::map<std::string, std::size_t> key_numbers_;
 
-    /// The workers' clock. The broker's clock follows its forward steps, and ignores `rewind`.
+    /// The workers' clock. `set_time` advances the broker's clock by the same amount, but `rewind`
+    /// sets back only this one.
     sim::WallTime now_{};
-    /// Increases whenever the broker's state may have changed, so that pending requests are
-    /// described again.
+    /// Increases whenever the broker's state may have changed, so that `describe` runs again for
+    /// the requests that are not executed yet.
     std::uint64_t version_ = 0;
     std::vector<Place> places_;
     std::chrono::milliseconds session_timeout_{45'000};

@@ -11,9 +11,9 @@ namespace {
 /// `fetch.max.bytes` of the broker.
 constexpr std::int64_t max_fetch_bytes = std::int64_t{55} << 20U;
 
-/// Limits the work for one request, in bytes of memory as `read_batch` counts them. A small request
-/// can name many batches that each decompress to 64 MiB. Past this limit the request's remaining
-/// partitions time out, and the client retries them.
+/// Limits the cost of parsing batches for one request, in bytes of memory as `read_batch` counts
+/// them. A small request can name many batches that each decompress to 64 MiB. Past this limit the
+/// request's remaining partitions time out, and the client retries them.
 constexpr std::size_t max_work_of_request = std::size_t{128} << 20U;
 
 bool is_out_of_time(const Call& call, std::size_t work) {

@@ -53,7 +53,7 @@ public:
     /// Drops the subscriptions of empty groups that another group has replaced. Some consumers make
     /// up a new group id at each start, so a restart or a second replica leaves an empty group
     /// behind. That group would have unread records in every later trial. A subscription is kept if
-    /// both it and its replacement already existed at `keep_groups`.
+    /// both it and its replacement already existed when `keep_groups` was called.
     void forget_replaced_groups();
     void keep_groups() { first_subscriptions_ = subscriptions_; }
 

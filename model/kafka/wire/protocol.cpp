@@ -135,7 +135,8 @@ const model::Request* KafkaProtocol::request(ConnectionId connection) {
     if (client.described_for != version_)
         describe(*next, client, endpoint_->wrong_node_error(connection) != Error::none);
     client.described_for = version_;
-    // Replies keep their order, so a fetch that waits would hold up the requests behind it.
+    // Do not let a fetch wait if more requests follow it. Replies keep their order, so it would
+    // hold them up.
     if (client.request.timeout && buffered(connection) > 0)
         client.request.timeout = milliseconds{0};
     return &client.request;
@@ -148,8 +149,8 @@ void KafkaProtocol::create_topic(const std::string& name) {
 
 void KafkaProtocol::learn_from(const wire::Request& request) {
     const Value& body = request.body;
-    // Create the topics that a client names. In production they already exist, so most consumers do
-    // not ask for auto-creation.
+    // Create the topics that a client names, except a library's internal topics. In production they
+    // already exist, so most consumers do not ask for auto-creation.
     if (request.name() == "Metadata" || request.name() == "ConsumerGroupHeartbeat")
         for (const std::string& topic : summarize(request).topics)
             if (!is_named_like_internal(topic)) create_topic(topic);
@@ -271,9 +272,9 @@ void KafkaProtocol::lose_offsets(std::string_view fault, const Client& client) {
 
 std::vector<std::string> KafkaProtocol::inputs() const {
     std::set<std::string> topics = fetched_topics_;
-    // Internal topics are not inputs: a library fetches a changelog without a subscription, to
-    // restore a store. Faust subscribes to its assignor's topic only to elect a leader. Any other
-    // subscribed topic may have a handler.
+    // List the topics that workers consume messages from. Skip an internal topic that is fetched
+    // without a subscription: a library reads such a changelog to restore a store. Also skip the
+    // topic to which Faust subscribes only to elect a leader.
     for (const std::string& topic : internal_topics_) topics.erase(topic);
     for (const auto& [group, topic] : memberships_.subscriptions())
         if (!topic.ends_with("-__assignor-__leader")) topics.insert(topic);
@@ -295,7 +296,8 @@ ServerBacklog KafkaProtocol::backlog() {
 
 TimeLimits KafkaProtocol::time_limits() {
     if (!has_consumers_) return {};
-    // Limit clock jumps, so that every member can send a heartbeat before its session expires.
+    // Limit how far the workers' clock skips ahead at once, so that every member can send a
+    // heartbeat before its session expires.
     const milliseconds longest = std::min(session_timeout_ / 3, milliseconds{10'000});
     // Limit jumps to 5 s for Go clients: a kafka-go fetch times out after 10 s, even if its
     // response has arrived.

@@ -1,5 +1,5 @@
-// Describes a Kafka request to the trial loop before it is executed: whether it is a step, which
-// messages it touches, and which faults can be injected at it.
+// Describes a Kafka request for `redeliver test` before it is executed: whether it is a step (an
+// injection point), which messages it touches, and which faults can be injected at it.
 
 #include <algorithm>
 
@@ -15,8 +15,8 @@ namespace {
 using Role = model::Request::Role;
 using Meaning = model::Request::Meaning;
 
-/// Adds these records to the step. The step's name includes the topic, because a message may pass
-/// through several topics.
+/// Notes that the request `step` touches these records. Its name gets the first topic as a suffix,
+/// because a message may pass through several topics.
 void add_items(model::Request& step, const std::string& topic, const std::vector<Item*>& items) {
     if (items.empty()) return;
     if (step.item_ids.empty()) {
@@ -43,8 +43,8 @@ void KafkaProtocol::describe(const wire::Request& request, Client& client, bool 
                 step.name += " " + produced.topic;
                 step.target = produced.topic;
             }
-            // Let the step match a fault planned for any of its topics, because a race between the
-            // client's threads decides which topics share a request.
+            // Let this Produce match a fault planned for any of its topics, because a race between
+            // the client's threads decides which topics share a request.
             step.former_names.push_back("Produce " + produced.topic);
             for (const WireRecord& record : produced.records) step.texts.push_back(text_of(record));
         }

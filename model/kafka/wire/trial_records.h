@@ -13,8 +13,8 @@
 
 namespace redeliver::model::kafka::wire {
 
-/// The records that were written since a trial began. Logs are never cleared, because the workers
-/// that are kept between trials remember their positions.
+/// The records that were written since a trial began. `next_trial` does not clear the logs, because
+/// workers that keep running between trials remember their positions.
 class TrialRecords {
 public:
     void next_trial(Node& node);
