@@ -14,8 +14,8 @@
 /// The brokers of `redeliver serve`.
 namespace redeliver::bridge {
 
-/// A callback that gets one line of text for each protocol violation, each note from the broker,
-/// and each new kind of refused request.
+/// A callback that gets a line of text for the user: a client's protocol violation, a note from the
+/// broker, or a refused request. Repeats may be left out.
 using Report = std::function<void(const std::string&)>;
 
 std::unique_ptr<ServedBroker> served_redis(const model::redis::resp::Settings& settings);

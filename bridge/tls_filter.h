@@ -10,7 +10,7 @@
 namespace redeliver::bridge {
 
 /// Stands between a client's socket and a server that knows nothing of TLS. A client that does not
-/// ask for TLS is passed through.
+/// ask for TLS is passed through, except with `TlsStart::always`.
 class TlsFilter {
 public:
     /// If `authority` is null, TLS is off and all bytes pass through unchanged.

@@ -78,7 +78,7 @@ bool Relation::same_key(const Key& key, const Value* left, const Value* right) {
 }
 
 // Checks one row for a unique violation. Like PostgreSQL, this looks at all versions of the row (a
-// "dirty" snapshot). If an open transaction has created or superseded a matching version, the
+// "dirty" snapshot). If another open transaction has created or superseded a matching version, the
 // conflict is undecided until that transaction ends. A row lock alone does not make it undecided.
 // Source: HeapTupleSatisfiesDirty in access/heap/heapam_visibility.c.
 Relation::Conflict Relation::judge(const Key& key, RowId row_id, const Value* values,

@@ -41,8 +41,8 @@ public:
     enum class Change : std::uint8_t { none, written, removed };
 
     struct Row {
-        /// A row number that is unique in the table and grows with each insert. 0 in an unused slot
-        /// of the row array.
+        /// A row number that is unique in the table and grows with each insert. 0 in a slot of the
+        /// row array that is unused, or whose insert has not called `publish` yet.
         std::uint64_t birth = 0;
         /// The logical time of the last update. It may be 0 if that equals `birth`, because zeros
         /// compress best.
@@ -140,8 +140,8 @@ public:
     /// Adds the values in the row's own slot to all unique keys. They must not conflict with any
     /// other row.
     void enter_keys(RowId row);
-    /// The fast path of an insert. If no key has an entry with the draft's hash, adds the draft to
-    /// all keys and returns true. If one has, changes nothing and returns false.
+    /// The fast path of an insert. If no unique key has an entry with the new row's hash, adds the
+    /// row to all unique keys and returns true. If one has, changes nothing and returns false.
     bool enter_keys_if_new(const Draft& draft);
     /// Adds the row's newest version to one unique key. That version must not conflict with any
     /// other row.
@@ -153,15 +153,16 @@ public:
     void remove(RowId row);
 
     /// The effect of a commit on one row. `before` is null for an insert, and `after` for a delete.
+    /// Both are null if the row was only locked.
     struct Outcome {
         const Value* before = nullptr;
         const Value* after = nullptr;
         std::uint64_t stamp_before = 0;
         std::uint64_t birth = 0;
     };
-    /// Makes the holder's changes visible to all transactions, and unlocks the row.
+    /// Makes the row's uncommitted changes visible to all transactions, and unlocks the row.
     Outcome commit(RowId row);
-    /// Undoes the holder's changes and unlocks the row.
+    /// Undoes the row's uncommitted changes and unlocks the row.
     void roll_back(RowId row);
 
     /// Finds the row with this `birth` number, or returns `no_row`. The slot `guess` is tried
@@ -171,9 +172,10 @@ public:
     /// Brings back a deleted row with its old values. Used when a crash or failover loses the
     /// commit.
     RowId restore(RowView values, std::uint64_t birth, std::uint64_t stamp);
-    /// Undoes a lost update: gives a committed, unlocked row its old values.
+    /// Gives a committed, unlocked row its old values. Used when a crash or failover loses an
+    /// update.
     void revert(RowId row, RowView values, std::uint64_t stamp);
-    /// Undoes a lost insert: removes a committed, unlocked row.
+    /// Removes a committed, unlocked row. Used when a crash or failover loses its insert.
     void forget(RowId row);
 
     /// Returns a copy of a row's values that stays valid until `reclaim`.
@@ -227,8 +229,8 @@ private:
     const Value* image(const Row& row, std::uint32_t image) const {
         return image == in_place ? values_of(row) : values_of(images_[image]);
     }
-    /// Hashes the key's columns. Returns nothing if one is null, because such rows are not in the
-    /// key.
+    /// Hashes the columns of a unique key. Returns nothing if one is null, because the key has no
+    /// entries for such rows.
     static std::optional<std::uint32_t> hash_key(const Key& key, const Value* values);
 
     std::pair<RowId, Row&> take_place();

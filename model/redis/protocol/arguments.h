@@ -10,8 +10,9 @@
 
 namespace redeliver::model::redis {
 
-/// Returns the command's name and arguments as a client would send them. An entry's label is left
-/// out, because it is not part of the Redis protocol.
+/// Returns the command's name and arguments as a client would send them. The label with which the
+/// simulator links a stream entry to its message is left out, because it is not part of the Redis
+/// protocol.
 std::vector<std::string> arguments(const Command& command);
 
 /// A reusable buffer for a command's words, which avoids the string allocations of `arguments`. It

@@ -1,5 +1,5 @@
-// Fast paths for the commands that workers repeat. Most are polls that find nothing, and a look at
-// the consumer group shows that much faster than executing the command.
+// Fast paths for the commands that workers repeat. Most are XREADGROUP or XAUTOCLAIM calls that
+// find nothing, and a look at the consumer group shows that much faster than executing the command.
 
 #include "model/redis/server/server_state.h"
 

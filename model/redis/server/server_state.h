@@ -38,7 +38,7 @@ struct Session {
 
 /// The private state of a Server. Invariants:
 ///
-/// 1. After every public call, no key is signalled and `resumed` is empty.
+/// 1. After every public call, `is_settled` is true: no woken read is left to serve.
 /// 2. `logged` is empty between commands. All writes of one command form one journal record.
 /// 3. A session that waits in `blocked` has no open transaction.
 struct Server::State {
@@ -54,7 +54,8 @@ struct Server::State {
     std::map<SessionId, Session> sessions;
     std::optional<Journal> journal;
     Role role = Role::primary;
-    /// The writes that the current command has propagated so far, to be appended to the journal.
+    /// The writes of the current command so far. They are appended to `journal`, the log of writes
+    /// from which data is restored after a crash or failover.
     std::vector<Command> logged;
     /// The callback that answers `Hosted` commands, which concern the connection or the server
     /// process, not the data. It may be empty if none are submitted.
@@ -80,8 +81,8 @@ struct Server::State {
         if (!is_settled()) settle(now, out);
         sim::ensure(logged.empty(), "what a command propagates has been recorded");
     }
-    /// Serves the blocked reads of signalled keys, and then the commands that were pipelined after
-    /// those reads. Repeats until no such work is left.
+    /// Serves the blocked reads whose keys have changed, and then the commands that were pipelined
+    /// after those reads. Repeats until no such work is left.
     void settle(sim::WallTime now, Output& out);
     bool is_settled() const { return !blocked.has_signalled() && resumed.empty(); }
     void forget_if_idle(SessionId session);

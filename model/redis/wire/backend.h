@@ -50,8 +50,8 @@ public:
 
     virtual void checkpoint(const std::set<std::uint32_t>& databases) = 0;
     virtual void roll_back() = 0;
-    /// Like `checkpoint` and `roll_back`, but for the start state, which many trials reuse. Only a
-    /// real server can restore it: the built-in one returns false.
+    /// These save and restore the data with which trials start. Only a real server can restore it:
+    /// the built-in Redis returns false.
     virtual void keep_start_state(const std::set<std::uint32_t>& /*databases*/) {}
     virtual bool restore_start_state(const std::set<std::uint32_t>& /*databases*/) { return false; }
 };

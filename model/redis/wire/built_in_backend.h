@@ -6,7 +6,7 @@
 
 namespace redeliver::model::redis::wire {
 
-/// The Redis model that simulated trials use, with one instance for each database.
+/// Returns a Backend that runs the built-in Redis model, with one instance for each database.
 std::unique_ptr<Backend> built_in_backend();
 
 }  // namespace redeliver::model::redis::wire

@@ -20,9 +20,10 @@ public:
     virtual ~DataObserver() = default;
 
     /// Called after each request, except for setup commands such as AUTH and for commands that are
-    /// only queued after MULTI. For a transaction or a script, `commands` are those that it ran.
+    /// only queued after MULTI. For a script, `commands` are those that it ran. For a transaction
+    /// without scripts, they are those that it queued.
     virtual void executed(const std::vector<ExecutedCommand>& commands, bool changed_data) = 0;
-    /// Called after a rollback to the checkpoint has undone the recent commands.
+    /// Called after `roll_back` has undone the writes since the last `checkpoint`.
     virtual void rolled_back() {}
     /// Called when the clock is set back. The expiry time of every key moves back by as much.
     virtual void rewound(Milliseconds /*distance*/) {}

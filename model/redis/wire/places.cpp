@@ -8,8 +8,8 @@
 namespace redeliver::model::redis::wire {
 namespace {
 
-/// Merges one group's view of an entry into `item`. The entry ends up `settled` only if every group
-/// has acknowledged it.
+/// Merges one group's view of an entry into `item`. The entry ends up `settled` only if none of the
+/// merged groups has it pending or unread.
 void track_delivery(const GroupSnapshot& group, EntryId id, Item& item) {
     const auto row = std::ranges::find(group.pending, id, &PendingSnapshot::id);
     if (row != group.pending.end()) {

@@ -19,7 +19,7 @@ namespace redeliver::model::redis::wire {
 /// database number.
 ///
 /// No command blocks in the backend. Instead, this class holds a blocking read as a waiting request
-/// until there is something to return. So the trial loop decides which worker gets a message, and
+/// until there is something to return. So `redeliver test` decides which worker gets a message, and
 /// no timeout depends on the backend's clock.
 class RedisProtocol final : public model::Server, public Inbox {
 public:
@@ -109,7 +109,7 @@ private:
         std::optional<std::int64_t> id = {};
         std::optional<Transaction> transaction = {};
         /// The client's last command that the built-in Redis does not know. A real server may know
-        /// it.
+        /// it. Setup commands such as SUBSCRIBE count only inside a transaction.
         std::string unknown_command = {};
 
         // The current request. `words` is empty if there is none.

@@ -33,7 +33,8 @@ struct StreamRead {
     Words without_block = {};
 };
 
-/// Parses XREAD or XREADGROUP. Returns nothing for another command, or if the syntax is invalid.
+/// Parses XREAD or XREADGROUP. Returns nothing for another command, or if it cannot parse the
+/// arguments. Unknown options are kept for the server to check.
 std::optional<StreamRead> parse_stream_read(const Words& words);
 
 /// A blocking pop from a list or sorted set, such as BLPOP, BLMOVE or BZPOPMIN.

@@ -1,4 +1,4 @@
-// Classifies Redis requests for the trial loop, and predicts what each would return if executed
+// Classifies Redis requests for `redeliver test`, and predicts what each would return if executed
 // now.
 
 #include <algorithm>
@@ -126,7 +126,8 @@ void RedisProtocol::describe_script(const Words& words, Request& request) {
         if (!is_hash) load(words[1]);
         const auto known = scripts_.find(is_hash ? upper_case(words[1]) : "");
         if (is_hash && known == scripts_.end()) {
-            // The server will answer NOSCRIPT, so this is not a step. The client's retry will be.
+            // The server will answer NOSCRIPT, so this request does not count as a step of the
+            // trial. The client's retry will.
             request.role = Role::setup;
             return;
         }

@@ -13,7 +13,7 @@ namespace redeliver::model::redis::wire {
 /// subcommands the model knows, the subcommand follows: `XGROUP CREATE`.
 std::string command_name(const Words& words);
 
-/// Whether the command only reads. Unknown commands count as writes.
+/// Whether the command is on a list of common read-only commands. All others count as writes.
 bool is_read_only(std::string_view command);
 
 /// Names a transaction after its queued commands, as in `EXEC (ZADD HSET)`.

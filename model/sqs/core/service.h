@@ -183,8 +183,9 @@ public:
 
     /// Sets a message's visibility timeout, counted from now. Zero makes the message visible at
     /// once. Returns `expired` if `has_expired` is true. Otherwise returns `no_such_message` if the
-    /// message is gone, or has been received again since this receipt. On a standard queue, the
-    /// call can also hide a message whose timeout has already ended.
+    /// message is gone, or has been received again since this receipt. Returns `too_long` if the
+    /// timeout would end more than 12 hours after the receive. On a standard queue, the call can
+    /// also hide a message whose timeout has already ended.
     VisibilityChange change_visibility(const std::string& queue, Receipt receipt,
                                        sim::Duration timeout);
 

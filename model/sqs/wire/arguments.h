@@ -12,7 +12,7 @@
 
 #include "model/sqs/core/service.h"
 
-/// Reads and checks the members of a request. Every function here may throw ApiError.
+/// Reads and checks the members of a request. The functions that take JSON may throw ApiError.
 namespace redeliver::model::sqs::wire {
 
 using Json = nlohmann::json;

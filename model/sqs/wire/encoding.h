@@ -8,7 +8,7 @@
 
 namespace redeliver::model::sqs::wire {
 
-/// Digests are in lower-case hexadecimal.
+/// These two return the digest of the bytes in lower-case hexadecimal.
 std::string md5(std::string_view bytes);
 std::string sha256(std::string_view bytes);
 /// MD5OfMessageAttributes, which SDKs compute too and compare.

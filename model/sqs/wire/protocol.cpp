@@ -409,8 +409,8 @@ private:
         step.meaning = Request::Meaning::reads;
         step.reads_published = source() == queue;
         Service::Preview preview = api_.service.preview(queue, poll.command.max_messages);
-        // A poll that finds only messages to dead-letter moves them and keeps waiting. Under
-        // `redeliver test`, it returns instead, because the trial loop must see every move as the
+        // A long poll that finds only messages to dead-letter moves them and keeps waiting. Under
+        // `redeliver test`, it returns instead, because the trial must record every move as the
         // result of a request.
         if (!is_test_ && preview.received.empty() &&
             !std::exchange(preview.dead_lettered, {}).empty())
