@@ -25,8 +25,8 @@ inline constexpr StepKind first_kind = sim::first_free_kind;
 /// same system must use different numbers.
 inline constexpr StepKind first_part_kind = 72;
 
-/// The number that identifies `work`, a worker's processing of a message, among the operations at
-/// which faults can fire. It is the same in every simulation.
+/// Faults fire at operations: requests such as `XACK`, or local work. This number identifies the
+/// operation `work`, in which a worker processes a message. It is the same in every simulation.
 inline constexpr sim::OperationKind work_operation = 30;
 
 /// What happens when a worker processes a message.

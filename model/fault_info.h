@@ -16,7 +16,8 @@
 namespace redeliver::model {
 
 /// Identifies a kind of fault. Random fault plans depend on the number, so never change it. Only
-/// the engine's kinds are listed here. New parts take numbers from `first_of_parts` to 255.
+/// the engine's kinds are listed here. New brokers and stores (parts) take numbers from
+/// `first_of_parts` to 255.
 enum class FaultKind : std::uint16_t {
     crash_worker,
     crash_gateway,
@@ -45,7 +46,8 @@ enum class FaultKind : std::uint16_t {
 
 /// Identifies a variant: a fault with fixed parameters, such as a pause of a set length. `explore`
 /// tries the variants at every step where they apply, in the order of these numbers. Only the
-/// engine's variants are listed here. New parts take numbers from `first_of_parts` to 255.
+/// engine's variants are listed here. New brokers and stores (parts) take numbers from
+/// `first_of_parts` to 255.
 enum class FaultVariant : std::uint16_t {
     crash,
     lose_machine,
@@ -77,8 +79,8 @@ enum class FaultVariant : std::uint16_t {
     first_of_parts = 40
 };
 
-/// All numbers of fault kinds and variants are below this limit. Users' parts may take any number
-/// up to 255, so further built-in kinds and variants start at 256.
+/// All numbers of fault kinds and variants are below this limit. Brokers and stores that users
+/// write may take any number up to 255, so further built-in kinds and variants start at 256.
 inline constexpr std::size_t fault_numbers = 320;
 
 /// When a fault fires: at a point of a request or of local work, such as `before_send`, or at a
@@ -94,7 +96,8 @@ inline constexpr std::array<Phase, 1> at_instants = {std::nullopt};
 inline constexpr std::array<Phase, 3> at_servers = {sim::Point::before_apply,
                                                     sim::Point::after_apply, std::nullopt};
 
-/// The timeouts of a system. The lengths of pauses are chosen just under or just over them.
+/// The timeouts of a system. Some faults, such as `pause_near`, last just under or just over one of
+/// them.
 struct Thresholds {
     sim::Duration worker_request{};  ///< The request timeout of the nodes that process messages.
     sim::Duration shortest_request{};
@@ -172,7 +175,7 @@ enum class Whom : std::uint8_t {
 
 /// How a random fault plan chooses the moment at which a fault fires.
 enum class Placement : std::uint8_t {
-    spread,         ///< Picks a `Phase` first and then an operation, so that no phase is rare.
+    spread,         ///< Picks a `Phase` first, then a request or work, so no phase is rare.
     at_step,        ///< During a request or local work that the fault's target performs.
     while_serving,  ///< While the fault's target serves a request.
     on_the_wire,    ///< At any request on the network.
@@ -182,7 +185,7 @@ enum class Placement : std::uint8_t {
     never           ///< Not in random plans. Only `explore` or `faults.pinned` injects it.
 };
 
-/// What a variant affects. `explore` shows the variants of each victim in a separate table.
+/// What a `FaultVariant` affects. `explore` shows the variants of each victim in a separate table.
 enum class Victim : std::uint8_t { performer, connections, server, operated, handler_step };
 
 /// A moment at which a fault could be injected: one point of a request or of local work.

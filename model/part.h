@@ -30,8 +30,8 @@ struct PartInfo {
     std::span<const StepInfo> steps = {};
     std::span<const FaultInfo> faults = {};
     std::span<const ReplyInfo> replies = {};
-    /// Background operations, such as heartbeats and replica fetches. Random fault plans and
-    /// `explore` choose no injection points at these operations.
+    /// The names of background requests, such as heartbeats and replica fetches. Random fault plans
+    /// and `explore` choose no injection points at these requests.
     std::span<const std::string_view> background = {};
     const OrderInfo* orders = nullptr;
     /// Whether the part's nodes implement `sim::Service::on_failover`.

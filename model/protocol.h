@@ -18,12 +18,13 @@ namespace redeliver::model {
 
 enum class ConnectionId : std::uint64_t {};
 
-/// The limit on a client's input that the server has not processed yet. The size limits for single
-/// requests and replies are derived from it.
+/// The limit on a client's input that the server has not processed yet. Some servers derive their
+/// size limits for requests and replies from it.
 inline constexpr std::size_t max_input_bytes = std::size_t{64} << 20U;
 
-/// A client did something that ends the test. The text continues a sentence that starts with the
-/// client's name, and says what to do: "connects to Redis with TLS: use redis://".
+/// A client did something that the server cannot handle, so `redeliver test` must stop. The text
+/// continues a sentence that starts with the client's name, and says what to do: "connects to Redis
+/// with TLS: use redis://".
 class ProtocolViolation : public std::runtime_error {
 public:
     using std::runtime_error::runtime_error;
@@ -35,8 +36,8 @@ using MessageFields = std::vector<std::pair<std::string, std::string>>;
 /// Describes the next request of a connection, as the server would treat it in its current state.
 struct Request {
     enum class Role : std::uint8_t {
-        setup,  ///< Sets up the connection, or is only queued for later. It never counts as a step.
-        waiting,     ///< A blocking read with nothing to return. Executing it makes it time out.
+        setup,    ///< Never counts as a step of a trial. An example is the setup of a connection.
+        waiting,  ///< Must wait, as a blocking read with nothing to return does.
         empty_poll,  ///< A poll for messages that will find none.
         ordinary
     };
@@ -50,7 +51,7 @@ struct Request {
     /// Other names that fault plans, case files and --accept files may use for this step: its names
     /// in earlier releases, and, for a batch, the names of the steps in the batch.
     std::vector<std::string> former_names = {};
-    /// What the request acts on, if `name` does not include that: the key of a Redis command.
+    /// What the request acts on, such as the key of a Redis command. It may be empty.
     std::string target = {};
     /// The words that identify the kind of request, such as a command name or an SQL text. The
     /// trial loop ignores numbers and ids in them.

@@ -25,8 +25,8 @@ struct Recording {
     std::vector<std::string> names;           ///< Indexed by sim::Name. Entry 0 is empty.
     std::vector<std::string> nodes;           ///< Node names, indexed by sim::NodeId.
     std::vector<Role> roles = {};             ///< The role of each node.
-    std::vector<const PartInfo*> parts = {};  ///< The part of each node, or null if it has none.
-    std::vector<std::string> operations;      ///< Operation names, indexed by sim::OperationKind.
+    std::vector<const PartInfo*> parts = {};  ///< Each node's kind of broker or store, or null.
+    std::vector<std::string> operations;      ///< Names such as `XACK`, by sim::OperationKind.
     std::vector<sim::Series> series;
     /// Describes the kinds of step of the trial's system. The table lives as long as the program.
     const StepTable* kinds = nullptr;
@@ -64,13 +64,13 @@ struct Recording {
     };
     /// The counted steps of each promise, keyed by the promise's name.
     std::map<std::string, Counted, std::less<>> counted = {};
-    /// The steps at which a user learns that a message is accepted.
+    /// The steps at which a simulated user learns that a message is accepted.
     std::set<sim::StepNumber> acceptances = {};
     /// Columns such as `due` and values such as `status=new` that reports hide, because they come
     /// from the simulator and not from the user's story.
     std::vector<std::string> hidden_fields = {};
 
-    /// One execution of a handler's step that can fail.
+    /// One execution of a step that can fail, such as `call card`, in a pipeline's handler.
     struct Execution {
         std::string operation;  ///< The name by which `faults.pinned` refers to the step.
         std::string request;    ///< The request that the step sends.

@@ -5,8 +5,8 @@
 
 namespace redeliver::model {
 
-/// Formats an operation's name for use in a sentence. A name that could be misread as part of the
-/// sentence is quoted: `"UPDATE failed" request`.
+/// Formats a request's name, such as `XACK`, for use in a sentence. A name that could be misread as
+/// part of the sentence is quoted: `"UPDATE failed" request`.
 std::string request_name(std::string_view operation);
 
 }  // namespace redeliver::model

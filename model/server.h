@@ -29,8 +29,8 @@ struct DeliveryStyle {
     bool redelivers = false;
     /// The server pushes messages to consumers, and does not reply to their acknowledgements.
     bool pushes = false;
-    /// Consumers share partitions and commit positions. A committed message may not be done, and a
-    /// finished one may never be committed.
+    /// Consumers share partitions and commit positions. The work on a committed message might be
+    /// unfinished, and a finished message might never be committed.
     bool has_groups = false;
     /// A message has a body and a key. Otherwise it has only fields.
     bool has_bodies = true;
@@ -50,8 +50,8 @@ struct ConsumerGroups {
     bool is_balanced = false;
     /// A partition of a stable group whose owner has not started to fetch from it, if there is one.
     std::optional<Unfetched> unfetched = {};
-    /// Maps each group that subscribes to the topic of the test's messages to whether it has
-    /// members.
+    /// The groups that subscribe to the topic to which `redeliver test` publishes. The value is
+    /// true if the group has members.
     std::map<std::string, bool> subscribers = {};
     /// The shortest session timeout that any member has asked for so far, and at most 45 s.
     std::chrono::milliseconds session_timeout{0};
@@ -170,7 +170,7 @@ public:
     // A connection has one request at a time: `request`, then `execute`, then `reply`. All of these
     // may throw ProtocolViolation.
 
-    /// `port` is the one that the client has connected to.
+    /// Accepts a new connection. `port` is the one that the client has connected to.
     virtual void open(ConnectionId connection, std::uint16_t port) = 0;
     /// Passes the client's bytes to the server as they arrive. They may end in mid-request.
     virtual void feed(ConnectionId connection, std::string_view bytes) = 0;

@@ -24,7 +24,7 @@ enum class Mark : std::uint8_t {
     pause,
     resume,
     lost,       ///< A message or a reply was lost, or a request or work failed.
-    partition,  ///< A network partition, a connection reset or a slow node.
+    partition,  ///< A disruption, such as a partition, a reset, a failover or a clock jump.
     heal,
     claim,      ///< A pending message changed its owner.
     stored,     ///< A lasting effect was stored.
@@ -45,7 +45,7 @@ enum class Interest : std::uint8_t {
 /// as a cumulative commit, is recorded once for each.
 enum class Meaning : std::uint8_t {
     none,
-    accepted,  ///< The system has promised to process the message, but not published it yet.
+    accepted,  ///< The system has taken on the message. This may be before or after `published`.
     published,
     delivered,
     settled,  ///< The message was acknowledged, committed or moved out of its queue.

@@ -18,7 +18,9 @@ class FaultControls {
 public:
     virtual ~FaultControls() = default;
 
-    /// The server that defines the fault, or else the server that got the request.
+    /// The server that got the request. For `Site::consumer_step` and `Site::consumer_work`, it is
+    /// the worker's broker. While the workers are idle, it is the server to which redeliver
+    /// publishes.
     virtual Server& server() = 0;
     /// The port by which `server()` identifies the worker.
     virtual std::uint16_t port() const = 0;
@@ -118,9 +120,9 @@ struct WorkerFault {
         /// No step. The fault is planned only for moments without a request, such as idle time.
         none
     };
-    /// For some requests, only the result shows that they concern a message, so they are already
-    /// executed when they become steps. This says whether the fault can still fire then: always,
-    /// only if the server can undo the request, or never.
+    /// For some requests, only the reply shows that they concern a message. The server has then
+    /// executed the request before a fault can be injected. This says whether the fault can still
+    /// fire: always, only if the server can undo the request, or never.
     enum class IfExecuted : std::uint8_t { fires, needs_undo, too_late };
     /// What the fault requires of the server: nothing, that it is a broker (`messages`), or that it
     /// is a broker from which the workers consume (`consumers`).
@@ -143,16 +145,17 @@ struct WorkerFault {
     /// The fault affects the whole server, so a case file may place it at any request to that
     /// server.
     bool fires_anywhere = false;
-    /// The fault lasts for minutes, so it is skipped for workers that run in real time.
+    /// The fault involves long waits, so it is tried only if redeliver can move the workers' clock
+    /// ahead.
     bool needs_clock = false;
     /// Whether the fault is tried without `--with`. Set it if a correct worker with an ordinary
     /// configuration survives the fault.
     bool is_default = true;
-    /// The generation of faults that introduced this one. The version of an --accept file implies a
-    /// generation, and a test with that file skips newer faults unless the user names them. Commit
-    /// 41af4f6 had generation 1, afdbe1a had 2, 6a69ffc9 had 3, and 4b986740 had 4. The Kafka,
-    /// RabbitMQ and SQS faults of afdbe1a count as generation 1, because no older file could name
-    /// those brokers.
+    /// New faults are added in numbered generations, and this is the fault's generation. The
+    /// version of an --accept file implies a generation, and a test with that file skips newer
+    /// faults unless the user names them. Commit 41af4f6 had generation 1, afdbe1a had 2, 6a69ffc9
+    /// had 3, and 4b986740 had 4. The Kafka, RabbitMQ and SQS faults of afdbe1a count as generation
+    /// 1, because no older file could name those brokers.
     int generation = 1;
 };
 

@@ -24,8 +24,9 @@ enum class SubscriptionType : std::uint8_t {
     key_shared  ///< The messages of one key go to one consumer at a time.
 };
 
-/// Only the two shared types have delayed delivery, a redelivery count, and redelivery of single
-/// messages. Only exclusive and failover subscriptions have cumulative acknowledgement.
+/// Whether the type is shared or key-shared. Only these two have delayed delivery, a redelivery
+/// count, and redelivery of single messages. Only exclusive and failover subscriptions have
+/// cumulative acknowledgement.
 constexpr bool is_shared(SubscriptionType type) {
     return type == SubscriptionType::shared || type == SubscriptionType::key_shared;
 }
@@ -70,7 +71,7 @@ public:
     std::vector<MessageNumber> dispatch(ConsumerId consumer, std::size_t permits);
     /// Removes the messages from `first` to `last`, whichever consumer holds them.
     Affected acknowledge(MessageNumber first, MessageNumber last);
-    /// Releases this message if the consumer holds it. On a subscription that is not shared, it
+    /// Releases this message if the consumer holds it. On an exclusive or failover subscription, it
     /// releases all messages that the consumer holds.
     Affected redeliver(ConsumerId consumer, MessageNumber number, sim::WallTime now);
 

@@ -44,9 +44,10 @@ struct ConsumerOptions {
     /// 0 means no timeout.
     sim::Duration ack_timeout = {};
     sim::Duration negative_ack_delay = std::chrono::minutes{1};
-    /// A message with this redelivery count is not redelivered again: the client publishes it to
-    /// the dead-letter topic and acknowledges it. 0 means no limit. Exclusive and failover
-    /// subscriptions do not count redeliveries, so they never reach the limit.
+    /// Once a message has this redelivery count, the client no longer asks for its redelivery.
+    /// Instead, it publishes the message to the dead-letter topic and acknowledges it. 0 means no
+    /// limit. Exclusive and failover subscriptions do not count redeliveries, so they never reach
+    /// the limit.
     std::uint32_t max_redeliver_count = 0;
     /// deadLetterTopic. If empty, dead letters go to `TOPIC-SUBSCRIPTION-DLQ`.
     std::string dead_letter_topic = {};

@@ -63,8 +63,8 @@ bool Server::serve(const Poll& poll) {
     Reply reply = poll.request.execute(poll.caller);
     if (reply.is_ok && reply.messages.empty() && world_.now() < poll.ends) return false;
     if (!world_.network().is_owed(poll.exchange)) return true;
-    // `content` is a hash of the reply. It is equal for all empty polls, so that the fault search
-    // can recognize idle polling.
+    // `content` is a hash of the reply. Empty polls with the same result code have the same hash,
+    // so that the fault search can recognize idle polling.
     std::uint64_t content = 2ULL * reply.code + (reply.is_ok ? 0 : 1);
     for (const Received& each : reply.messages)
         content = sim::mix(sim::mix(content, each.tag), each.deliveries);

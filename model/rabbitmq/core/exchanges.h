@@ -20,7 +20,8 @@ public:
     Exchanges();
 
     bool contains(const std::string& name) const { return name.empty() || all_.contains(name); }
-    /// Returns the exchange's settings. Throws a Refusal if there is no such exchange.
+    /// Returns the exchange's settings. Throws a Refusal for an unknown exchange, and for the
+    /// default exchange (the empty name).
     const ExchangeSettings& at(const std::string& name) const;
     void declare(const std::string& name, const ExchangeSettings& settings);
     /// Replaces an exchange's settings, for example those that `redeliver test` had to guess

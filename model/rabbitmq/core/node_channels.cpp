@@ -183,8 +183,9 @@ void Node::settle(ChannelId channel, DeliveryTag tag, bool multiple, Settlement 
     trim_heads();
 }
 
-/// In RabbitMQ 4.2, every requeue counts towards the delivery limit, whether it comes from a nack,
-/// a reject or a closed channel.
+/// Makes the message ready again, or dead-letters it if it is over the queue's delivery limit. In
+/// RabbitMQ 4.2, every requeue counts towards the delivery limit, whether it comes from a nack, a
+/// reject or a closed channel.
 void Node::requeue(Queue& queue, queue::MessageNumber number) {
     Queue::Entry& entry = *queue.messages.find(number);
     if (queue.rules.delivery_limit && entry.deliveries > *queue.rules.delivery_limit)

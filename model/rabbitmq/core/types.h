@@ -43,8 +43,9 @@ enum class Code : std::uint16_t {
 /// Returns the code's name in AMQP, such as `NOT_FOUND`.
 std::string_view name_of(Code code);
 
-/// An AMQP error. RabbitMQ closes the channel for it, or the whole connection if the code is 500 or
-/// higher. The `Node` closes nothing when it throws one, so the caller must do the closing.
+/// An AMQP error. If a command causes it, RabbitMQ closes the channel, or the whole connection if
+/// the code is 500 or higher. The `Node` closes nothing when it throws one, so the caller must do
+/// the closing.
 struct Refusal : std::runtime_error {
     Refusal(Code why, const std::string& text) : std::runtime_error(text), code(why) {}
     Code code;

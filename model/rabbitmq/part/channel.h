@@ -61,7 +61,8 @@ public:
 
 private:
     struct State;
-    /// The code of a request. It runs on the broker, if the broker still has the channel open.
+    /// The function that executes a request. It runs on the broker, if the broker still has the
+    /// channel open.
     using Method = std::function<queue::Reply(SimulatedNode&, const queue::Caller&)>;
 
     queue::Ticket send(sim::OperationKind operation, sim::Subject about, Method method,

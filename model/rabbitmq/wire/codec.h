@@ -19,7 +19,8 @@ struct Field {
     std::string bytes = {};
 
     std::optional<std::int64_t> integer() const;
-    /// The value as readable text, for display and for finding the key of a message.
+    /// The value as readable text, for display and for finding the key of a test message, such as
+    /// `o-1`.
     std::string text() const;
 };
 using FieldTable = std::vector<Field>;

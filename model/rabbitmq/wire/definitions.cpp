@@ -60,8 +60,8 @@ std::string vhost_to_load(const FieldTable& file) {
     return names.size() == 1 ? *names.begin() : "/";
 }
 
-/// An export may have `default_queue_type` in the virtual host's entry, in its metadata, or in
-/// both.
+/// Returns the virtual host's `default_queue_type`, or `classic` if it has none. An export may have
+/// it in the host's entry, in its metadata, or in both.
 std::string default_queue_type_of(const FieldTable& vhost) {
     for (const FieldTable& table : {vhost, inside(find_field(vhost, "metadata"), 'F')})
         if (const Field* const type = find_field(table, "default_queue_type");

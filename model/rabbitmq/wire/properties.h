@@ -49,7 +49,8 @@ Message message_of_fields(const MessageFields& fields, const std::string& queue)
 std::string delivered_properties(const Delivery& delivery, QueueType queue_type,
                                  sim::Duration clock_ahead);
 
-/// Joins the body, the ids and the headers into one text, in which to search for a message's key.
+/// Joins the body, the headers and some properties, such as `message_id`, into one text.
+/// `redeliver test` searches that text for the key of a test message, such as `o-1`.
 std::string text_of(const std::string& body, const std::string& properties);
 
 }  // namespace redeliver::model::rabbitmq::wire

@@ -226,8 +226,8 @@ TimeLimits RabbitmqProtocol::time_limits() {
     if (next) *next -= server_.clock_ahead;
     std::optional<std::chrono::milliseconds> shortest;
     for (const auto& [id, connection] : server_.connections())
-        // Jump by at most half a heartbeat timeout. Clients check their heartbeat timer twice in
-        // each timeout, and may send a heartbeat only at the second check.
+        // Let the clock jump by at most half a heartbeat timeout. Clients check their heartbeat
+        // timer twice in each timeout, and may send a heartbeat only at the second check.
         if (const auto half = std::chrono::milliseconds{connection.heartbeat} / 2;
             half.count() > 0 && (!shortest || half < *shortest))
             shortest = half;

@@ -1,4 +1,4 @@
-// The part of `RabbitmqProtocol` that publishes a test's messages and lists the queues' contents.
+// The part of `RabbitmqProtocol` that publishes test messages and lists the queues' contents.
 
 #include <algorithm>
 #include <cctype>

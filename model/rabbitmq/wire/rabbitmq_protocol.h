@@ -68,7 +68,8 @@ private:
         Response response = {};
     };
 
-    /// The queue to which the test publishes its messages. It is known once a worker has read it.
+    /// The queue to which `redeliver test` publishes its messages. It is known once a worker has
+    /// read it.
     std::optional<std::string> source() const;
     bool is_source(const std::string& queue) const;
     bool suits_as_source(const std::string& queue) const;
@@ -102,6 +103,7 @@ private:
     std::string library_;
     std::vector<Place> places_;
     /// The messages of this trial that were published to an exchange and routed to no queue.
+    /// Messages that a temporary queue would once have received are left out.
     std::vector<OutgoingMessage> unrouted_;
 };
 

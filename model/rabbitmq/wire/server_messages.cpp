@@ -23,8 +23,8 @@ void send_confirm(Connection& connection, std::uint16_t number, Method method) {
         connection.send(number, method, Writer().number(++channel.published, 8).number(0, 1));
 }
 
-/// Deliveries to a connection pause when this many bytes wait to be sent to it. Further messages
-/// stay in their queue, where they count towards its limits.
+/// Under `redeliver serve`, deliveries to a connection pause when this many bytes wait to be sent
+/// to it. Further messages stay in their queue, where they count towards its limits.
 constexpr std::size_t max_undelivered_output = std::size_t{1} << 20U;
 
 }  // namespace

@@ -107,7 +107,7 @@ void Server::declare_queue(Connection& connection, Channel& channel, const Comma
                                          .is_auto_delete = command.bit(3),
                                          .owner = command.bit(2) ? connection.id : 0});
         if (guessed_queues_.contains(name) && node_.queues().contains(name)) {
-            // A scratch node throws if the settings are invalid.
+            // Validate the settings on a temporary `Node`, which throws if they are invalid.
             Node().declare_queue(name, settings);
             node_.change_queue(name, settings);
         }

@@ -36,7 +36,8 @@ public:
     /// Notes that time has passed. If the workers have read only temporary queues for 5 s, one of
     /// those becomes a work queue, along with the others that are bound to the same exchange.
     void pass_time(sim::Duration time, const Node& node);
-    /// Forgets the queues seen so far, because the workers restart and will declare new ones.
+    /// Forgets the names of the queues seen so far, because the workers restart and will declare
+    /// new ones. It keeps `route` and the bindings that `had_listener` checks.
     void reset();
 
     bool carries_work(const Queue& queue) const;

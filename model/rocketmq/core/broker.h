@@ -66,7 +66,7 @@ struct Event {
 /// One RocketMQ broker as a state machine. Time passes only in `advance`.
 class Broker {
 public:
-    /// Throws std::logic_error if the options contradict each other.
+    /// Throws std::logic_error if the options are invalid.
     explicit Broker(Options options);
 
     /// Flushes, delivers delayed messages, checks half messages and expires consumers.
@@ -77,7 +77,7 @@ public:
     std::optional<sim::WallTime> next_message_deadline() const;
     std::vector<Event> take_events() { return std::exchange(events_, {}); }
 
-    /// Stores a message and returns its offset, or nullopt if the message is illegal. With a
+    /// Stores a message and returns its offset, or nullopt for `SendStatus::illegal`. With a
     /// producer group, it stores a half message, which consumers cannot see until its transaction
     /// commits.
     std::optional<Offset> send(const Message& message, std::uint64_t message_id,

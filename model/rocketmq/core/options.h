@@ -40,7 +40,8 @@ struct Options {
 
     /// flushDiskType: whether a send waits until its message is on disk.
     Flush flush = Flush::async;
-    /// flushIntervalCommitLog: an asynchronous flush follows a write after this time.
+    /// flushIntervalCommitLog: the longest time from a write to its asynchronous flush, unless the
+    /// disk stalls.
     sim::Duration flush_interval = std::chrono::milliseconds{500};
     /// syncFlushTimeout: after this time a send returns FLUSH_DISK_TIMEOUT.
     sim::Duration sync_flush_timeout = std::chrono::seconds{5};

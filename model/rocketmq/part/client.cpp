@@ -141,8 +141,8 @@ public:
         : mq_(broker),
           options_(std::move(options)),
           connection_(broker.connect()),
-          // Build the id from the node first. Real client ids start with the host's address, and
-          // queues are assigned in the order of the ids.
+          // Put the node's number in the high bits of the id. Real client ids start with the host's
+          // address, and queues are assigned in the order of the ids.
           id_(static_cast<ClientId>(calling_process().node()) << 32U |
               ++broker.consumers_started_) {}
 

@@ -97,9 +97,9 @@ public:
 
     /// Waits up to 15 s for the next message. If it returns nullopt, even early, call it again.
     std::optional<Received> take();
-    /// Reports CONSUME_SUCCESS and commits the offset. Returns false if a rebalance has taken the
-    /// message's queue away, or if the broker has not confirmed the commit. In the second case, the
-    /// next pull sends the offset again.
+    /// Reports CONSUME_SUCCESS, and commits the queue's offset up to its first unfinished message.
+    /// Returns false if a rebalance has taken the message's queue away, or if the broker has not
+    /// confirmed the commit. In the second case, the next pull sends the offset again.
     bool succeed(const Received& message);
     /// Reports RECONSUME_LATER, which sends the message back to the broker for a retry or as a dead
     /// letter. An orderly listener reports SUSPEND_CURRENT_QUEUE_A_MOMENT instead, and `take`
