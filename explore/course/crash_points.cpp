@@ -16,9 +16,9 @@ bool is_about_a_message(const Site& site) {
     return subject != sim::Subject::none && sim::series_of(subject) != sim::node_series;
 }
 
-/// Finds the read from the broker that fetched the message, or returns null. A read names no
-/// message, so take the node's last operation that ended before `first`, its first step for the
-/// message.
+/// Finds the read from the broker that fetched the message, or returns null. `first` is the node's
+/// first step for that message. A read names no message, so the candidate is the node's last
+/// request or work that ended before `first`.
 const Site* read_before(const std::vector<Site>& sites, const Site& first) {
     const Site* last = nullptr;
     for (const Site& site : sites)

@@ -26,8 +26,8 @@ bool is_process(model::Role role) {
     return !model::is_server(role) && role != model::Role::user && role != model::Role::nobody;
 }
 
-/// Whether both trials have the same steps up to `last`. The end of all faults is skipped, because
-/// a late crash postpones it.
+/// Whether both trials have the same steps up to `last`. The step sim::Healed, at which all faults
+/// end, is skipped, because a late crash postpones it.
 bool begin_alike(std::span<const sim::Step> paused, std::span<const sim::Step> killed,
                  StepNumber last) {
     const auto events = std::views::filter([](const sim::Step& step) {
@@ -110,7 +110,8 @@ private:
         return points;
     }
 
-    /// Work that a crash has cut off never ends, so that crash counts as its middle.
+    /// The time halfway through a piece of work. If a crash cut the work off, returns the time of
+    /// that crash.
     sim::Instant middle_of(const Site& work) const {
         const sim::Instant start = time_of(work.begun);
         if (work.ended != sim::no_step) return start + (time_of(work.ended) - start) / 2;
@@ -142,7 +143,9 @@ private:
         return story;
     }
 
-    /// Returns false, and adds nothing, unless the crash fires and leaves the earlier steps alone.
+    /// Runs the trial in which `node` crashes at `point`, and adds it to `kills_`. Returns false
+    /// and adds nothing if a fault does not fire, the trial hits a limit, or the earlier steps
+    /// change.
     bool add_kill(sim::NodeId node, const KillPoint& point) {
         const std::string name(recording().text(node));
         const scenarios::Scenario story =

@@ -16,12 +16,13 @@ struct Kill {
     std::string node;
     /// The last step of the other trial that this one has too.
     sim::StepNumber last_shared = sim::no_step;
-    /// Its story has the crash as a pinned fault, so `replay` can run it.
+    /// The trial with the crash. Its story lists the crash under `faults.pinned`, so `replay` can
+    /// run it.
     LessonTrial trial;
     std::uint64_t fingerprint = 0;
 };
 
-/// For each process that the lesson draws, and each of the ascending steps in `pauses`, returns the
+/// For each process that the lesson shows, and each of the ascending steps in `pauses`, returns the
 /// trial in which that process crashes at its next step. A process that has no next step crashes at
 /// once. The faults of `paused` that would fire later are left out. So is a kill whose crash does
 /// not fire or changes earlier steps, or whose trial hits a limit.

@@ -20,7 +20,7 @@ using scenarios::json::Value;
 /// into one page.
 constexpr std::size_t most_combinations = 24;
 constexpr std::size_t most_slider_values = 24;
-/// The newest version of lesson files, and of course.json.
+/// The newest format version of lesson files, and of course.json.
 constexpr std::uint32_t newest_version = 3;
 constexpr std::array<std::string_view, 3> processes_with_code = {"worker", "gateway", "relay"};
 
@@ -172,7 +172,7 @@ void check_page_members(Section& top) {
 
 void read_wording(Section& section, Lesson& lesson) {
     const std::string promise = section.text("promise");
-    // A missing `prove` is reported later, and is the better message.
+    // Skip this check if a lesson lacks `prove`. That error is reported later, and is more useful.
     if ((lesson.goal || lesson.document.find("prove") != nullptr) &&
         std::ranges::count(lesson.promises, promise) == 0 &&
         std::ranges::count(lesson.prove.holds, promise) == 0)

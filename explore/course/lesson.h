@@ -13,7 +13,7 @@
 #include "scenarios/story/fault_kinds.h"
 
 namespace redeliver::scenarios {
-/// The files of scenarios/lessons/: the lessons in their order, and `course`.
+/// The files of scenarios/lessons/: the lessons in their order, the challenges, and `course`.
 std::span<const EmbeddedFile> embedded_lessons();
 }  // namespace redeliver::scenarios
 
@@ -31,7 +31,8 @@ struct Lesson {
         std::uint32_t correct = 1;
         std::string explanation;
     };
-    /// A choice or a failure that the reader can change. The first option changes nothing.
+    /// A control on the lesson's page, with which the student picks a design or a fault. The first
+    /// option changes nothing.
     struct Switch {
         struct Option {
             std::string label;
@@ -58,7 +59,7 @@ struct Lesson {
     struct Goal {
         /// A promise that the student must break with one kill.
         std::optional<std::string> breaks;
-        /// The start of the names of the nodes whose every crash a design must survive.
+        /// A prefix of node names. The student's design must survive every crash of these nodes.
         std::optional<std::string> survives;
     };
     /// A promise in everyday words.
@@ -71,7 +72,7 @@ struct Lesson {
         std::string when;
     };
 
-    /// Where it was read from, for messages and for stories beside it.
+    /// The lesson's file name, used in error messages and to find stories in the same folder.
     std::string file;
     scenarios::json::Value document;
 
@@ -83,7 +84,8 @@ struct Lesson {
     std::vector<std::string> promises;
     /// The promise that the lesson's first trial violates on purpose, if there is one.
     std::optional<std::string> breaks;
-    /// Violating `breaks` counts as a duplicate, even if each message has one effect.
+    /// If true, a violation of the promise in `breaks` counts as a duplicate, even if each message
+    /// has one effect.
     bool is_break_a_duplicate = false;
     Predict predict;
     std::string watch_text;
@@ -92,13 +94,13 @@ struct Lesson {
     std::vector<std::string> shown_code;
     std::string break_text;
     std::vector<Switch> switches;
-    /// The start of the names of the nodes that the reader can crash.
+    /// The name prefix of the nodes that the student can crash.
     std::optional<std::string> crash;
     std::optional<Slider> slider;
     Prove prove;
     std::string takeaway;
     std::vector<Wording> wording;
-    /// Only a challenge has a goal. It has neither `predict` nor `prove`.
+    /// Set only for a challenge (a puzzle in the course), which has neither `predict` nor `prove`.
     std::optional<Goal> goal;
 
     /// Whether the lesson's animation and timeline leave out this node.
@@ -112,7 +114,7 @@ struct CourseWords {
     std::string language;
     std::map<std::string, std::string> words;
 
-    /// The key itself if there is no such word.
+    /// Returns the text for `key`, or the key itself if there is none.
     std::string word(const std::string& key) const;
 };
 

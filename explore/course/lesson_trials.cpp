@@ -20,7 +20,8 @@ using properties::Holds;
 using scenarios::Scenario;
 using scenarios::TrialResult;
 
-/// A lesson's trials are shown step by step, and each goes into the page.
+/// The limit on messages in a lesson's story. It is low because the page holds every trial, and
+/// shows it step by step.
 constexpr std::uint64_t most_lesson_messages = 20;
 /// The number of crash points that fit side by side on a projector.
 constexpr std::size_t most_crashes_in_a_row = 10;
@@ -50,7 +51,8 @@ public:
     LessonTrial watched() { return result_.trials[add_story(story(lesson_.story, {}))]; }
 
 private:
-    /// Counts through the combinations. Returns false after the last one.
+    /// Advances `options` to the next combination of the lesson's switches. Returns false after the
+    /// last one.
     bool advance(std::vector<std::size_t>& options) const {
         for (std::size_t i = options.size(); i-- > 0;) {
             if (++options[i] < lesson_.switches[i].options.size()) return true;

@@ -12,8 +12,8 @@
 
 namespace redeliver::explore {
 
-/// Finds the promise or the rare path that a lesson names. Throws scenarios::BadInput, with the
-/// nearest valid name, if `items` has none.
+/// Finds the promise or the rare path that a lesson names. Throws scenarios::BadInput if no item
+/// has that name.
 template <typename Items>
 const auto& named_item(const Lesson& lesson, const Items& items, const std::string& name,
                        std::string_view what = "promise") {

@@ -12,7 +12,8 @@ namespace redeliver::reports {
 namespace {
 
 using model::HandlerLine;
-/// The paths of some lines, for each value of one setting.
+/// Maps each value of one setting to the code lines to show. A line's path is its key in
+/// course.json, without `code.`.
 using PathsByValue = std::map<std::string, std::vector<std::string>>;
 
 const PathsByValue& poison_paths() {
@@ -23,7 +24,7 @@ const PathsByValue& poison_paths() {
     return by_poison_actions;
 }
 
-/// The work with the checks around it.
+/// The lines for the work and the duplicate checks around it, by the setting `deduplicate`.
 const PathsByValue& work_paths() {
     static const PathsByValue by_deduplicate = {
         {"unique_reply", {"work"}},

@@ -10,9 +10,9 @@
 
 namespace redeliver::reports {
 
-/// Writes the chat system's `worker`, `gateway` or `relay` as a few lines, which follow the story's
-/// settings. A line's path is its key in course.json, without `code.`. A process whose design
-/// these lines would misstate is left out.
+/// Writes the chat system's `worker`, `gateway` or `relay` as a few lines of pseudocode, which
+/// follow the story's settings. A line's path is its key in course.json, without `code.`. The
+/// worker is left out if these lines would misstate its design.
 std::vector<model::HandlerLine> chat_code(const explore::CourseWords& words,
                                           const std::vector<std::string>& processes,
                                           const scenarios::Scenario& scenario, const Trace& trace);

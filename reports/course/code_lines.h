@@ -43,7 +43,8 @@ struct PredictedCode {
     MarkedCode on_route;
 };
 
-/// A pipeline has its own lines. For the chat system, the settings of `scenario` decide them.
+/// Returns the code that the lesson shows. A pipeline's lines come from `trace`. For the chat
+/// system, the settings of `scenario` decide them.
 LessonCode code_of(const explore::CourseWords& words, const explore::Lesson& lesson,
                    const scenarios::Scenario& scenario, const Trace& trace);
 

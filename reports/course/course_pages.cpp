@@ -18,8 +18,8 @@ namespace {
 
 using explore::LessonTrials;
 
-/// The trials in which a student kills a process are added to a page only up to this size, so that
-/// the page opens at once.
+/// The size budget of a lesson's page, so that it opens quickly. The trials in which a student
+/// kills a process are added only if they fit.
 constexpr std::size_t most_page_bytes = 4'900'000;
 
 std::string course_files(std::string_view ending) {

@@ -192,7 +192,8 @@ private:
             {outcome, trial.violations.empty() ? fate_tone(trial.fate) : Tone::bad}};
         if (!trial.violations.empty()) {
             const LessonTrial::Violation& broken = trial.violations.front();
-            // The evidence counts only the copies up to the first violation.
+            // With over two copies of an effect, prefer the lesson's own description. The promise's
+            // evidence counts only the copies up to the first violation.
             const std::string harm = copies > 2 ? harm_of(trial) : "";
             const std::string evidence =
                 broken.subject + (broken.subject.empty() ? "" : " ") + broken.evidence;

@@ -49,7 +49,8 @@ public:
     KillRecorder(const explore::Lesson& lesson, TrialPictures& pictures, std::size_t most_bytes)
         : lesson_(lesson), pictures_(pictures), most_bytes_(most_bytes) {}
 
-    /// Returns false, possibly half way, if the kills so far are too large.
+    /// Records the trials in which a student pauses `paused` and kills a process. Stops and returns
+    /// false once all recorded trials together exceed `most_bytes_`.
     bool add_kills_of(std::size_t index, const LessonTrial& paused, const Trace& trace) {
         if (!recorded_.insert(index).second) return true;
         std::vector<sim::StepNumber> pauses = {sim::no_step};

@@ -10,7 +10,8 @@
 
 namespace redeliver::reports {
 
-/// The trials in which a student has killed a process. course_kill.js reads and describes `json`.
+/// The trials in which a student has killed a process. course_kill.js reads `json`, and documents
+/// its format.
 struct RecordedKills {
     Json json;
     std::size_t trials = 0;

@@ -40,7 +40,8 @@ Trace pictured_trace(scenarios::TrialRunner& runner, const LessonTrial& trial) {
 }
 
 std::size_t most_copies(const Trace& trace) {
-    // Children have the name of their message, so their effects would look like copies.
+    // The child messages of a fan-out have their parent's name, so their effects would look like
+    // copies.
     if (std::ranges::any_of(trace.handler_lines, [](const model::HandlerLine& line) {
             return line.options.find("children: ") != std::string::npos;
         }))

@@ -11,8 +11,8 @@
 /// What a lesson's page needs to know about one trial.
 namespace redeliver::reports {
 
-/// Runs the trial, and returns its trace with only the steps and header fields that the page's
-/// animation (the picture) draws.
+/// Runs the trial, and returns its trace for the page's animation (the picture). Minor steps and
+/// some header fields are left out.
 Trace pictured_trace(scenarios::TrialRunner& runner, const explore::LessonTrial& trial);
 
 /// How often the most repeated effect or dead letter occurs in the result of `pictured_trace`.

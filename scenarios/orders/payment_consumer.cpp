@@ -128,7 +128,8 @@ private:
         return timeout;
     }
 
-    /// A commit that is refused is not an error: another member will get the records again.
+    /// Commits the offsets of finished records, with commit=after_work or highest_done. A refused
+    /// commit is ignored, because at worst the records are delivered again.
     void commit_finished_work() {
         if (system_.commit != Commit::after_work && system_.commit != Commit::highest_done) return;
         if (!pool_) {

@@ -14,7 +14,7 @@ public:
     enum class Result : std::uint8_t {
         done,    ///< The order is paid, by this attempt or an earlier one.
         failed,  ///< The work on this order failed. A retry may succeed.
-        outage   ///< A server did not answer, so the order may or may not be paid.
+        outage   ///< A request failed or got no answer, so the order may or may not be paid.
     };
 
     Payments(Orders& system, DatabaseClient database, kafka::Producer& producer);

@@ -31,7 +31,8 @@ public:
 private:
     std::optional<Duration> handle_failure(const kafka::ConsumerRecord& record, const Order& order,
                                            std::uint32_t attempts);
-    /// Forwards the record to the next retry topic.
+    /// Forwards the record to the first retry topic if it comes from `orders`, or else to the
+    /// second.
     std::optional<Duration> retry_later(const kafka::ConsumerRecord& record, const Order& order,
                                         std::uint32_t attempts);
     std::optional<Duration> dead_letter(const kafka::ConsumerRecord& record,
@@ -39,8 +40,9 @@ private:
     std::optional<Duration> forward(const kafka::ConsumerRecord& record, std::string_view topic,
                                     kafka::Headers headers);
     std::optional<Duration> unpark(const Order& order);
-    /// Returns how long to wait after a server did not answer. The wait doubles with each outage in
-    /// a row, from 500 ms up to 15 s.
+    /// Returns how long to wait after a request failed or got no answer. Each call doubles the
+    /// wait, from 500 ms up to 15 s. `handle` resets it after each payment attempt, unless that
+    /// attempt ends in an outage with on_outage=pause.
     Duration after_outage();
 
     Orders& system_;

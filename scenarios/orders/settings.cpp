@@ -14,7 +14,8 @@ About length_of(std::string_view says, Duration least = 1us) {
     return {.says = says, .least = least.count(), .timer = About::Timer::no};
 }
 
-/// Describes a duration setting that is part of the load, and so is never suggested as a fix.
+/// Returns the metadata of a duration setting that describes the environment and not the design,
+/// and so is never suggested as a fix.
 About given(std::string_view says) {
     return {.says = says, .timer = About::Timer::no, .role = About::Role::load};
 }

@@ -82,8 +82,8 @@ private:
                 fmt::format("'{}'{} in {}", words_of(step),
                             is_unique ? "" : fmt::format(" (step {})", at + 1), place.name);
             last = step.point = add({.path = path, .missed = name + " never ran", .follows = last});
-            // The step looks for a status or mark that nothing sets. Add a point that no trial can
-            // reach, so that the coverage report shows the mistake.
+            // If the step looks for a status or a mark (a Redis key) that nothing sets, add a
+            // coverage point that no trial can reach. The coverage report then explains why.
             if (std::string mistake = why_never_matched(design_, step); !mistake.empty())
                 add({path + ".match", name + " never found a match", last, std::move(mistake)});
             place.is_settled |= settles(step);

@@ -28,6 +28,7 @@ bool triggers(const Design& design, const Step& step, const Handler& handler) {
 }
 
 /// Whether the handler consumes what the step publishes, or reads the table that the step writes.
+/// Deletes, the inbox table and keyed tables do not count.
 bool depends_on(const Design& design, const Step& step, const Handler& handler) {
     if (step.verb == Verb::publish) return triggers(design, step, handler);
     if (!is_write(step) || step.verb == Verb::remove) return false;

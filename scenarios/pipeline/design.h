@@ -258,8 +258,8 @@ struct Handler {
     Duration between_messages{};
     Steps steps = {};
     ErrorBranches errors = {};
-    /// A failure in this attempt or a later one runs `on_give_up` instead of `errors`. 0 means
-    /// never.
+    /// The delivery attempt (from 1) from which a failure runs `on_give_up` instead of `errors`. 0
+    /// means never.
     std::uint32_t gives_up_after = 0;
     std::optional<Steps> on_give_up = {};
 };
@@ -366,7 +366,8 @@ std::uint32_t most_processes(const Design& design, std::size_t handler);
 /// The attempts after which the broker dead-letters a message of this queue. 0 if it never does.
 std::uint32_t attempt_limit(const Design& design, const Queue& queue);
 
-/// Whether the step acquires a lock: it sets a per-session mark that the same handler also deletes.
+/// Whether the step acquires a lock: it sets a mark (a Redis key) that the messages of a session
+/// share, and the same handler also deletes that mark.
 bool is_session_lock(const Handler& handler, const Step& step);
 
 /// How long a message must be delayed for the design's own timers to fire, such as a lock's expiry

@@ -42,8 +42,8 @@ public:
         properties::Occurrence when;
         KeyedRow before;
         KeyedRow after;
-        /// The handler wrote back a row that had changed since it read it. `is_lost`, in contrast,
-        /// means that the database lost this commit, as in a failover.
+        /// `is_stale` means that the handler wrote back a row that had changed since it read it.
+        /// `is_lost` means that the database lost this commit, as in a failover.
         bool is_stale = false;
         bool is_lost = false;
         /// The index of this update in `entries()` for its message.

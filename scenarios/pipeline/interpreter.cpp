@@ -173,8 +173,8 @@ Result Interpreter::run(const Steps& steps, bool is_error_branch) {
             remark_on_failure(step, branch);
             roll_back();
             if (branch != nullptr) run(*branch, true);
-            // A step of an error branch has failed. Nack the message, so that it does not stay
-            // unacknowledged with this handler.
+            // If a step of an error branch fails and has no error branch of its own, nack the
+            // message, so that it does not stay unacknowledged with this handler.
             if (is_error_branch && !has_own && handler_.trigger == Trigger::queue)
                 execute({.verb = Verb::nack});
             return outcome.result;

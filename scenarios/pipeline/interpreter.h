@@ -70,6 +70,7 @@ private:
     /// the handler's error branches again.
     Result run(const Steps& steps, bool is_error_branch);
     /// The branch to run after this failure. Null if neither the step nor the handler has one.
+    /// Inside an error branch, only the step's own branches count.
     const Steps* branch_after(Result failure, const Step& step, bool is_error_branch);
     /// Runs one try of the step, and fires the faults that are pinned before and after it.
     Outcome execute(const Step& step);

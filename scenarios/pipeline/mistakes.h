@@ -9,7 +9,7 @@
 namespace redeliver::pipeline {
 
 /// Explains why no message can ever reach the handler. Empty if something writes to the queue or
-/// table that it reads.
+/// table that it reads. If the handler polls for a status, some step must also set that status.
 std::string why_never_triggered(const Design& design, const Handler& handler);
 /// Explains why the step can never find the status or mark that it looks for. Empty if it looks for
 /// none, or if the design sets it somewhere.

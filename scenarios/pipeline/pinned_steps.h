@@ -15,7 +15,7 @@ namespace redeliver::pipeline {
 std::vector<scenarios::HandlerStep> steps_to_pin(const Design& design);
 
 /// The name of the operation that the step performs, such as `work`, `BEGIN` or `DeleteMessage`.
-/// Empty if the step does not always perform the same operation.
+/// Empty for `rollback`, `nack`, `reply` and `pause`.
 std::string performed_operation(const Step& step, BrokerKind broker);
 
 /// Fires the faults that a trial's plan pins (schedules) just before or after a handler's step.
@@ -35,8 +35,8 @@ public:
     PinnedSteps(const Design& design, own::SystemContext& system_context)
         : design_(design), system_context_(system_context) {}
 
-    /// Finds the steps that have a pinned fault, and registers an operation for each in the world.
-    /// Call it after all servers have registered their operations.
+    /// Finds the steps that have a pinned fault, and registers each as a sim::OperationKind, so
+    /// that the fault injector can refer to it. Call it after all servers have registered theirs.
     void find();
 
     /// True if no fault is pinned to a step and the trial is not recorded, as in most trials.
@@ -69,7 +69,8 @@ private:
     own::SystemContext& system_context_;
     std::map<const Step*, Pinned> steps_;
     std::vector<Repeated> repeated_;
-    /// How often each step has run, by operation and message. Filled only if the trial is recorded.
+    /// How often each step that can fail has run, by the step's name and the message. Filled only
+    /// if the trial is recorded.
     std::map<std::pair<std::string, MessageId>, std::uint32_t> occurrences_;
 };
 

@@ -340,7 +340,8 @@ void Pipeline::declare_times() {
 }
 
 void Pipeline::declare_capacity() {
-    // Operations such as scaling change the capacity during a trial, so no single value applies.
+    // An operator's actions, such as scaling, can change the capacity during a trial, so no single
+    // value applies.
     if (!design.operations.empty()) return;
     std::optional<scenarios::Capacity> least;
     const auto consider = [&](std::uint64_t at_a_time, Duration time, std::string raise) {

@@ -76,8 +76,8 @@ public:
     PinnedSteps pinned_steps{design, system_context()};
     FailedSends failed_sends{world()};
     History history{design, system_context()};
-    /// For each Redis key that a `mark` step has set: the trace step in which the handler got the
-    /// reply to its `mark`. Filled only if the trial is recorded.
+    /// For each Redis key that a `mark` step has set, and no `unmark` has deleted since: the trace
+    /// step in which the handler got the reply to its `mark`. Filled only if the trial is recorded.
     std::map<std::string, sim::StepNumber> held_marks;
     // Only the servers that the design needs exist.
     std::unique_ptr<Redis> redis;

@@ -442,8 +442,9 @@ Design read_design(json::Reader& system) {
     read_handlers(in, design);
     read_operations(in, design);
     check_whole(in, design);
-    // Without tables, asynchronous replication is not a mistake. This is known only after the steps
-    // are read, because a step can add the inbox table.
+    // Without tables, asynchronous replication does no harm, so do not list it as a bad value.
+    // Whether there are tables is known only after the steps are read, because a step can add the
+    // inbox table.
     for (scenarios::Setting& setting : design.settings)
         if (design.tables.empty() && setting.path == "database.replication")
             setting.mistakes.clear();

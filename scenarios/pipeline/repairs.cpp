@@ -1,4 +1,5 @@
-// The repairs that only change options, and the order in which all repairs are proposed.
+// The repairs that change options or add pauses, dead-letter queues and redrives, and the order in
+// which all repairs are proposed.
 
 #include "scenarios/pipeline/repairs.h"
 

@@ -43,8 +43,8 @@ public:
     void each_named(std::string_view key,
                     const std::function<void(Section& all, const std::string& name)>& visit);
 
-    /// Sets the role of the settings that are read next. Only a `choice` is suggested as a fix, and
-    /// a `load` setting is not.
+    /// Sets the role of the settings that are read next. A `choice` is a design decision, which a
+    /// suggested fix may change. A `load` setting describes the environment, and is not changed.
     void set_role(Role role) { role_ = role; }
     /// While `applies` is false, values are still validated, but those that the story sets are
     /// reported as ignored. Use it for the options of another broker, for example.
@@ -67,7 +67,7 @@ public:
     /// Reads a percentage such as `0.5%`, and returns it in millionths.
     std::uint32_t share(std::string_view key, std::string_view says);
     /// Reads a rate such as `10/s`, and returns the interval between two events. Returns zero if
-    /// the key is absent.
+    /// the key is absent or its value is `none`.
     Duration rate(std::string_view key, std::string_view says);
     /// Reads an identifier that is safe to use in SQL and in node names. Empty if the key is
     /// absent.

@@ -28,8 +28,8 @@ bool only_counts(const Step& step) {
 }
 
 /// Whether the step leaves the row's version unchanged. A step that only adds to the counter, such
-/// as a view count, must not make the row look older or newer. But if the row has no other kind of
-/// write, that step does set the version.
+/// as a view count, must not make the row look older or newer. Such a step still sets the version
+/// if the table has no other kind of write, or if nothing uses the version.
 bool leaves_version(const Design& design, const Step& step) {
     if (!only_counts(step)) return false;
     bool is_saved_elsewhere = false;

@@ -146,7 +146,7 @@ private:
     }
 
     /// The range of steps that must commit together with the update: the rest of its transaction,
-    /// or else the branch-free writes just before and after it.
+    /// or else the adjacent writes to other tables, as long as they have no branches.
     std::pair<std::size_t, std::size_t> unit_around(std::size_t at) const {
         std::size_t first = at;
         std::size_t last = at + 1;

@@ -38,14 +38,16 @@ class Consumer {
 public:
     virtual ~Consumer() = default;
 
-    /// Blocks for a while, and fills `batch`, which may stay empty.
+    /// Waits for messages, and appends them to `batch`. May return without any.
     virtual void fetch(std::vector<Item>& batch) = 0;
     virtual void ack(std::span<const std::size_t> positions) = 0;
     virtual void nack(std::size_t position) = 0;
-    /// The number of this delivery attempt, from 1. Returns 0 if the broker does not answer.
+    /// The number of this delivery attempt, from 1. On Redis, it can be 0 if the server does not
+    /// answer or the entry is no longer pending.
     virtual std::uint32_t attempt(std::size_t position) = 0;
-    /// Gives the messages from position `first` on back to the broker without handling them. Does
-    /// nothing on Redis, where they stay pending until they are claimed.
+    /// On Kafka and SQS, returns the unhandled messages, starting at position `first`, to the
+    /// broker. Does nothing on other brokers. On Redis, the messages stay pending until they are
+    /// claimed.
     virtual void give_back(std::size_t /*first*/) {}
     /// Requests redelivery of all `size` messages of the batch, because the one at `failed` failed.
     /// On Kafka, if that was its last attempt, it is dead-lettered and only the later messages are
@@ -58,7 +60,7 @@ public:
     virtual void extend(std::size_t /*position*/) {}
     /// Stops consuming for this long.
     virtual void pause(Duration time) { System::sleep_for(time); }
-    /// Leaves the group, if that takes more than closing the connection.
+    /// Leaves the consumer group, if that takes more than closing the connection.
     virtual void close() {}
 };
 

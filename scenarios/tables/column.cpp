@@ -399,7 +399,8 @@ private:
         return {};
     }
 
-    /// The first row in which this column has a time.
+    /// The first row in which this column has a number or a time. Searches only the first
+    /// Csv::most_headings rows.
     std::optional<std::size_t> first_row_of(std::size_t column) const {
         for (std::size_t row = 0; row < headings(); ++row)
             if (read_time(cell_at(row, column))) return row;
@@ -421,8 +422,8 @@ private:
                !unit_of(heading_above(first, column));
     }
 
-    /// Reports a cell that looks like a time but cannot be parsed, such as one with a time zone
-    /// name.
+    /// Throws BadInput if a cell in the first rows looks like a time, such as `08:15 CET`. Call it
+    /// only if none of these cells could be parsed.
     void refuse_unreadable_time() const {
         for (std::size_t row = 0; row < headings(); ++row)
             for (const std::string_view cell : table_.row(row).cells)
