@@ -7,7 +7,8 @@
 
 namespace redeliver::sim {
 
-/// What an event of the agenda does. The comments say what its `index` and `extra` hold.
+/// What an event in the agenda (the queue of future events) does. The comments say what its `index`
+/// and `extra` hold.
 enum class EventKind : std::uint32_t {
     // `index` is a process, and `extra` the number of the wait that the event ends.
     wake,
@@ -27,12 +28,12 @@ enum class EventKind : std::uint32_t {
     resume_node,
     end_slow,
     heal_partition,  ///< `index` is the sending node, and `extra` the receiving one.
-    timed_fault,     ///< The fault's position in the plan.
+    timed_fault,     ///< `index` is the fault's position in the plan.
     heal,            ///< Ends all faults. `index` is unused.
     end_delay,
     end_drift,
-    order,     ///< The fault's position in the plan.
-    end_order  ///< The fault's position in the plan.
+    order,     ///< Runs a delayed admin command. `index` is the fault's position in the plan.
+    end_order  ///< Ends an admin command. `index` is the fault's position in the plan.
 };
 
 inline Agenda::Event make_event(Instant at, EventKind kind, std::uint32_t index,

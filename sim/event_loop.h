@@ -15,14 +15,14 @@ namespace redeliver::sim {
 
 class World;
 
-/// Decides when a trial is over. The event loop asks it after every event.
+/// Decides when a trial is over. The event loop calls `ending` between events.
 class Supervisor {
 public:
     virtual ~Supervisor() = default;
     virtual std::optional<Ending> ending(Instant now) const = 0;
 
-    /// Saves most calls of `ending`: the trial cannot end before `until` while `*count` is above
-    /// zero. The count is typically that of unfinished messages.
+    /// Lets the loop skip calls of `ending`: the trial cannot end before `until` while `*count` is
+    /// above zero. The count is typically that of unfinished messages.
     struct Unfinished {
         Instant until = Instant::min();
         const std::uint64_t* count = nullptr;
@@ -97,8 +97,9 @@ public:
     }
 
 private:
-    /// Takes the next event when it needs a closer look: a request's deadline or the time budget
-    /// may come first, or a scheduler chooses. Returns null if no event is due within that budget.
+    /// The slow way to take the next event. It is used if a request's deadline or the end of the
+    /// time budget may come first, or if a Scheduler chooses the order. Returns null if no event is
+    /// due within that budget.
     [[gnu::noinline]] const Agenda::Event* take_at_horizon();
     void dispatch(const Agenda::Event& event);
     /// Keeps the event for later, and returns true, if its node is paused.

@@ -100,7 +100,7 @@ bool FaultEffects::crash(NodeId id, const Crash& how) {
     world_.set_timer(id, {});
     world_.network().node_crashed(id, how.of);
     world_.loop().set_paused(node, false);
-    // The rest of an old pause must not prolong one after the restart.
+    // Forget the current pause, so that it cannot lengthen a new pause after the restart.
     node.paused_until = {};
     const std::vector<Agenda::Event> deferred = std::exchange(node.deferred, {});
     if (!deferred.empty()) table_.note_effect(node.paused_by);

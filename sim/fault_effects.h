@@ -34,7 +34,7 @@ public:
     Duration slowed(NodeId id, Duration work);
 
 private:
-    // Below, a result of true means that the fault has had an effect at once.
+    // The functions below that return bool return true if the fault has had an immediate effect.
     void restart(NodeId id);
     void pause(NodeId id, Duration lasts, std::uint32_t fault);
     void resume(NodeId id);

@@ -22,7 +22,7 @@ namespace redeliver::sim {
 /// `apply_pending` crashes the node from there.
 class FaultInjector {
 public:
-    /// A fault may name one of the `absent` nodes, and then never fires.
+    /// `absent` lists nodes that this system lacks. A fault may name one, and then never fires.
     FaultInjector(World& world, std::vector<std::string> absent)
         : world_(world), resolver_(world, std::move(absent)), effects_(world, table_) {}
 
@@ -31,7 +31,8 @@ public:
     /// Arms the plan. At `faults_until`, everything is repaired, and the faults that have not fired
     /// expire. Throws PlanError for a fault that names an unknown operation, subject or node.
     void arm(const FaultPlan& plan, Instant faults_until, Repair repair = Repair::on_time);
-    /// When everything is repaired, unless a further fault postpones that.
+    /// The time at which all faults end (the repair). A fault that fires later may postpone it: see
+    /// Repair.
     const Instant& repair_time() const { return repair_time_; }
     /// How many faults the repair has ended early.
     std::uint32_t faults_cut_short() const;
@@ -41,8 +42,8 @@ public:
     bool is_before_last_fault();
     /// Replaces the plan's last fault, which must not have fired. Throws PlanError as `arm` does.
     void replace_last_fault(const Fault& fault);
-    /// Moves each Drop fault at `from`, a step of a pipeline's handler, to the request that this
-    /// step sends: the next `request` about the same message.
+    /// `from` is a step of a handler in a `pipeline` story. Moves each Drop fault at that step to
+    /// the request that the step sends, which is the next `request` about the same message.
     void redirect_drops(const Address& from, OperationKind request);
 
     FaultTable& table() { return table_; }

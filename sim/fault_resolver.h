@@ -17,7 +17,7 @@ class World;
 /// into the ids of one world.
 class FaultResolver {
 public:
-    /// A fault may name one of the `absent` nodes, and then never fires.
+    /// `absent` lists nodes that this system lacks. A fault may name one, and then never fires.
     FaultResolver(const World& world, std::vector<std::string> absent)
         : world_(world), absent_(std::move(absent)) {}
 

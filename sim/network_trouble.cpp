@@ -1,5 +1,5 @@
-// The rare paths of a request: a fault is waiting for it, its connection is closed, it meets a
-// partition or a delay, or its reply never comes. network.cpp has the common path.
+// The slow code paths of a request: a planned fault targets it, its connection is closed, it meets
+// a partition or a delay, or its reply never comes. network.cpp has the common path.
 
 #include <algorithm>
 
@@ -18,7 +18,7 @@ namespace redeliver::sim {
     if (!at(to.connection).is_open && !reconnect(self, to, address)) return {};
     Exchange& exchange = allocate(at(to.connection), address);
     // A process that uses another node's connection can crash or pause apart from that node, so its
-    // request takes these rare paths too, as if a fault were waiting for it.
+    // request takes the slow path too, as if a fault targeted it.
     exchange.is_aimed_at = is_aimed_at || exchange.client != self.node_;
     exchange.is_dropped = dropped_by != no_fault;
     exchange.dropped_by = dropped_by;
@@ -121,7 +121,7 @@ bool Network::holds_up_request(Exchange& exchange) {
     return ends_here();
 }
 
-/// A request that finds its server paused arrives again when the pause ends.
+/// If the server is paused, defers the request's arrival until the pause ends, and returns true.
 bool Network::postpones_for_pause(ExchangeId id, NodeId server_id) {
     Node& server = world_.at(server_id);
     if (!server.is_paused) return false;
@@ -133,7 +133,8 @@ bool Network::postpones_for_pause(ExchangeId id, NodeId server_id) {
 bool Network::reached_dead_end(const Exchange& exchange) {
     if (is_served(exchange)) return false;
     const Node& server = world_.node(exchange.server);
-    // The kernel resets a connection that nobody holds any more; a dead machine stays silent.
+    // The server's kernel answers with a TCP reset, because the server no longer has this
+    // connection. If the whole machine is dead, nothing answers.
     if (server.is_alive || server.crashed_of == CrashOf::process)
         tell_server_gone(exchange.connection, exchange.session);
     return true;

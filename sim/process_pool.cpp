@@ -109,7 +109,7 @@ std::exception_ptr ProcessPool::release(Process& process) {
 }
 
 void ProcessPool::close_idle(Node& node) {
-    // To kill a process costs an exception, and many handlers are only waiting for work.
+    // Letting an idle process return is cheaper than killing it, which throws an exception.
     const std::vector<Process*> all = node.processes;
     for (Process* const process : all | std::views::reverse) {
         if (!process->may_close_ && !process->heeds_end_) continue;

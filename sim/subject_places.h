@@ -26,7 +26,8 @@ public:
         const std::vector<std::uint32_t>& places = places_[series_of(subject)];
         return number_of(subject) < places.size() ? places[number_of(subject)] : nowhere;
     }
-    /// The places of a series, indexed by subject number, up to the last subject that has one.
+    /// The dense index of each subject in a series, such as `run-1`, `run-2`, by its number. A
+    /// subject that was never used has `nowhere`. The span ends at the highest number in use.
     std::span<const std::uint32_t> by_number(std::uint32_t series) const {
         return {places_[series].data(), ends_[series]};
     }

@@ -60,7 +60,8 @@ public:
     void add_selector(std::string name, std::function<NodeId()> select);
     /// Adds the subjects that are named by this prefix and a number. Returns their series.
     std::uint32_t add_series(std::string prefix);
-    /// Returns the operation with this name, and adds it if it is new. Call this before the trial.
+    /// Returns the id of a kind of request or work, such as `XACK`, and adds it if it is new. Call
+    /// this before the trial.
     OperationKind operation(std::string_view name);
     /// Kills all processes without recording it. Call this before you destroy what they use.
     void stop();
@@ -101,13 +102,14 @@ public:
     // ------------------------------------------------------------------ Subjects and randomness
 
     /// Returns the subject, which is usually a message, with this name. It is added if it is new.
-    /// The world must have a series of texts.
+    /// Configuration::series must include a series whose names are arbitrary texts.
     Subject subject(std::string_view text);
     /// The name of a subject or a node.
     std::string text(Subject subject) const;
     /// Returns a number for the text, which a step can hold. The fingerprint includes the text.
     Name intern(std::string_view text);
-    /// Counts that the operation begins for this subject, and returns its occurrence, from 1.
+    /// Counts one more start of the operation (such as `XACK`) for this subject, and returns the
+    /// new count.
     std::uint32_t count(Subject subject, OperationKind operation) {
         return subjects_.count(subject, operation);
     }
@@ -151,8 +153,9 @@ public:
     StepNumber cause() const { return cause_; }
     void set_cause(StepNumber cause) { cause_ = cause; }
 
-    // ------------------------------------------------------------------ For the harness Actors and
-    // servers rarely need these.
+    // ------------------------------------------------------------------ Engine internals
+
+    // Actors and servers rarely need these.
 
     EventLoop& loop() { return loop_; }
     const EventLoop& loop() const { return loop_; }

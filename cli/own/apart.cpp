@@ -80,8 +80,9 @@ void note(const sim::Process* who) {
 
 void note_whose_turn_it_is() { note(sim::Process::current()); }
 
-/// Notes which simulated process was running, and restores the previous signal handler. That
-/// handler gets the signal when the faulting instruction runs again.
+/// Notes which simulated process was running, and restores the previous signal handler. After a
+/// hardware fault such as SIGSEGV, the instruction runs again, and that handler then gets the
+/// signal.
 // NOLINTNEXTLINE(misc-const-correctness): the type of a handler.
 void note_signal(int signal, siginfo_t* info, void*) {
     const sim::Process* const host = sim::Process::on_stack();

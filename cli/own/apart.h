@@ -25,7 +25,8 @@ struct SubprocessResult {
     std::string text;            ///< What `work` returned. `work` must not return "".
     std::optional<Death> death;  ///< Set, instead of `text`, if the child died.
     std::uint64_t trials = 0;    ///< How many trials were started.
-    /// The first trial after which `has_failed` returned true, counted from 1. 0 if there was none.
+    /// The first trial after which `has_failed` returned true, counted from 1. 0 if there was none,
+    /// or if `has_failed` was true before `work` began.
     std::uint64_t failed_trial = 0;
 };
 

@@ -56,7 +56,7 @@ struct Found {
     std::string extent;
 };
 
-/// One run of a check.
+/// Runs the trials of one Check, and keeps the violation to report.
 class Trying {
 public:
     Trying(Scenario story, std::string name, std::string replay)
@@ -119,7 +119,8 @@ public:
         for (const scenarios::ExploredPromise& promise : all.promises) {
             if (promise.held + promise.violated > 0) tested_.emplace_back(promise.name);
             if (!promise.first) continue;
-            // Prefer this finding to one of a random seed: it has fewer faults to shrink.
+            // If an earlier trial has violated the same promise with several faults, use this trial
+            // instead. It has at most two faults, so there is little to shrink.
             const bool is_simpler = !found_ || found_->promise == promise.name;
             if (!is_simpler || (found_ && found_->broken.plan.faults.size() <= 1)) continue;
             const scenarios::Finding& first = *promise.first;
@@ -132,7 +133,7 @@ public:
         }
     }
 
-    /// Returns an error for a required promise that no trial has tested.
+    /// Returns an error if the story expects a promise to hold, but no trial has tested it.
     std::optional<std::string> never_tested() const {
         for (const std::string& promise : story_.expect.holds)
             if (std::ranges::count(tested_, promise) == 0) {

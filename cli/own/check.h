@@ -51,7 +51,8 @@ private:
 /// first violation is shrunk and explained.
 ///
 /// The trials run in a child process, so the test survives code that crashes, hangs or keeps state
-/// in a static variable. They run in this process under a debugger, or if it has other threads.
+/// in a static variable. If a debugger is attached, or the test has other threads, no child is
+/// forked and the trials run in the test's own process.
 ///
 /// `REDELIVER_OUT` names the folder for case files (saved trials) and HTML reports. The default is
 /// the current folder. With `REDELIVER_CASE=FILE`, only the trial of that case runs, on this
@@ -72,11 +73,12 @@ public:
     Check& without(std::string fault);
     /// Changes a setting, as `--set` does: `idle_threshold=5m`.
     Check& set(std::string setting);
-    /// Sets the name of the saved files, and the command that replays them. EXPECT_REDELIVER does
-    /// so.
+    /// Sets the name of the saved files, and the command that replays them. EXPECT_REDELIVER calls
+    /// this for you.
     Check& named(std::string name, std::string replay);
-    /// Calls `has_failed` after every trial, to learn if an `EXPECT_…` in your code has failed. It
-    /// is not called if the trials run in this process.
+    /// Sets a function that returns whether an `EXPECT_…` in your code has failed. The check calls
+    /// it between trials, to find the first trial that fails. It is not called if the trials run in
+    /// this process.
     Check& heeding(std::function<bool()> has_failed);
 
     CheckResult run() const;

@@ -1,8 +1,8 @@
 // Overrides the C library's clock, sleep and lock functions in programs that define a
 // redeliver::System. While an actor runs, sleeps, CLOCK_MONOTONIC and CLOCK_REALTIME are simulated.
-// An actor that waits for a condition variable, or for a std::mutex that an actor holds, ends the
-// program with an error. At all other times, the real functions are called. So code that knows
-// nothing of redeliver (std::chrono, std::this_thread) runs in simulated time.
+// The program ends with an error if an actor waits for a condition variable without a timeout, or
+// for a std::mutex that an actor holds. At all other times, the real functions are called. So code
+// that knows nothing of redeliver (std::chrono, std::this_thread) runs in simulated time.
 
 #include <dlfcn.h>
 #include <pthread.h>

@@ -29,8 +29,8 @@ public:
         return found == special_.end() ? nullptr : &found->second;
     }
 
-    /// Registers the messages in `inputs`, with ids from `series` (see sim::Series). `messages`
-    /// must outlive the feed.
+    /// Adds `messages` to `inputs`, which the promises read. Their ids come from `series` (see
+    /// sim::Series). `messages` must outlive the feed.
     void plan(std::span<const scenarios::Message> messages, std::uint32_t series,
               properties::Inputs& inputs);
     /// Call this whenever the sender boots. A message that it was sending when it crashed counts as

@@ -69,8 +69,8 @@ public:
     Outcome<SqlAnswer> query(std::string_view sql, std::initializer_list<SqlValue> parameters = {});
     /// Runs an INSERT, UPDATE or DELETE once for each group of parameters, in one request, like
     /// JDBC's executeBatch. The batch can wait for locks in the middle, and stops at the first
-    /// error. To inject a fault into it, name the first message in the batch. Throws
-    /// std::logic_error outside a transaction.
+    /// error. Faults refer to the request by the first message whose name is among its values.
+    /// Throws std::logic_error outside a transaction.
     Outcome<BatchAnswer> execute_batch(std::string_view sql, std::span<const SqlValue> parameters);
 
 private:

@@ -137,7 +137,8 @@ sim::Name DatabaseServer::title(RowChange change, std::size_t table) {
     if (name != sim::Name::none) return name;
     const std::string_view adjective = row_changes[static_cast<std::size_t>(change)];
     std::string text = fmt::format("{}row in {}", adjective, tables().schema.tables[table].name);
-    // Nothing else in a trace shows that this row is the event which the promises count.
+    // If a new row counts as an event (System::counts_as), add the event's name to the title: `row
+    // in payments (Charged)`. Nothing else in a timeline shows that link.
     if (const std::string_view event = system_context_.event_of_rows(table);
         adjective.empty() && !event.empty() && event != tables().schema.tables[table].name)
         text += fmt::format(" ({})", event);

@@ -35,7 +35,8 @@ public:
     SqlCache& sql() { return *sql_; }
     void watch(Watcher watcher) { watcher_ = std::move(watcher); }
 
-    /// The operation by which faults refer to a statement, such as `INSERT payments` or `COMMIT`.
+    /// The id of the name by which faults refer to a statement, such as `INSERT payments` or
+    /// `COMMIT`.
     sim::OperationKind operation_of(const model::database::Statement& statement) const;
     /// The first message whose name is among these values, if any.
     std::optional<sim::Subject> message_in(model::database::RowView values) const;

@@ -70,7 +70,8 @@ std::vector<std::string> promises_to_hold(const std::vector<properties::PromiseI
             throw std::logic_error(
                 fmt::format("default_promises names '{}', but the promises are {}", name,
                             fmt::join(names, ", ")));
-    // The first, nobody_throws, always stays: a trial with an exception must not pass.
+    // The first promise, `nobody_throws`, always stays in the list: a trial with an exception must
+    // not pass.
     std::erase_if(names, [&](const std::string& name) {
         return name != all.front().name && std::ranges::count(*chosen, name) == 0;
     });
@@ -232,7 +233,8 @@ std::vector<std::string> OwnKind::ignored_keys(const Scenario& scenario) const {
 }
 
 std::unique_ptr<properties::StrainMeter> OwnKind::make_meter() const {
-    // Use the partition meter only with Kafka: a custom part may reuse Kafka's step kind numbers.
+    // Use the partition meter only with Kafka: a user's own broker or store may reuse Kafka's step
+    // kind numbers.
     if (std::ranges::count(usual_.parts, &model::kafka::kafka_part()) == 0)
         return SystemKind::make_meter();
     return make_partition_meter(steps_);
@@ -243,8 +245,8 @@ scenarios::Thresholds OwnKind::thresholds(const Scenario& scenario) const {
     std::set<Duration> waits = declared.thresholds;
     if (waits.empty()) {
         waits = declared.timers;
-        // Add the claim threshold, or no pause would be long enough for another worker to claim the
-        // message.
+        // Add the idle time after which workers claim a pending message (XAUTOCLAIM). Without it,
+        // no injected pause would be long enough for another worker to take a message over.
         if (const Duration claimed = claimed_after(scenario); claimed > longest_of(waits))
             waits.insert(claimed);
     }

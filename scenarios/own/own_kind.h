@@ -27,8 +27,9 @@ struct Traits {
     std::span<const scenarios::EmbeddedFile> stories = {};
     /// True if the system keeps no global state, so that its trials can run in parallel threads.
     bool runs_in_threads = false;
-    /// The promises that must hold in a story that names none, besides `nobody_throws`. Without
-    /// such a list, all must hold.
+    /// The names of the promises that must hold if a story does not list its own. The built-in
+    /// promise `nobody_throws` is always added to these. If this is unset, the default is all of
+    /// the system's promises.
     std::optional<std::span<const std::string_view>> default_promises = {};
 };
 
@@ -85,8 +86,8 @@ public:
         return settings_;
     }
     bool nests_settings() const override { return false; }
-    /// Finds the story keys that have no effect on this system. For a key that describes messages,
-    /// it compares one-message trials with and without the key.
+    /// Finds JSON keys of the story that have no effect on this system. For a message's `content`
+    /// or `work_time`, it compares one-message trials with and without that key.
     std::vector<std::string> ignored_keys(const scenarios::Scenario& scenario) const override;
     std::optional<scenarios::Capacity> capacity(
         const scenarios::Scenario& scenario) const override {
@@ -149,7 +150,8 @@ private:
     model::StepTable steps_;
 };
 
-/// The single OwnKind of class S. This does not register it with the program: see add_system.
+/// The single OwnKind of class S. Stories can name it only after you pass it to
+/// scenarios::add_system.
 template <class S>
 OwnKind& kind_of() {
     static OwnKind kind(

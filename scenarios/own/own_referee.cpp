@@ -85,8 +85,9 @@ bool OwnReferee::may_end_early(sim::Instant now) const {
         (last_refusal_ && now < *last_refusal_ + breather) ||
         std::ranges::count(members, scenarios::Role::broker, &scenarios::Member::role) == 0)
         return false;
-    // With an empty backlog there is nothing to claim, so claim thresholds need not pass. Any other
-    // duration may be a timer that causes more work, so wait for it.
+    // With an empty backlog there is nothing to claim, so do not wait for an idle time after which
+    // workers claim messages. Any other duration setting may be a timer that causes more work, so
+    // wait for it.
     return std::ranges::all_of(timers_, [&](Duration each) {
         return system_context_->is_claim_threshold(each) || now >= progress + each + breather;
     });

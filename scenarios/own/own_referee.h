@@ -53,7 +53,8 @@ private:
     /// When the faults that have fired are over.
     sim::Instant disturbed_until_{};
     mutable sim::Instant next_look_{};
-    /// The last check that found the world at rest, with no process in a long sleep.
+    /// The last time that `ending` found the world idle, with no process in a long sleep (see
+    /// EventLoop::is_at_rest).
     mutable sim::Instant last_awake_{};
     mutable sim::Instant postponed_until_{};
     /// The value of `last_progress()` when `look_for_timers` last looked for a reason to wait.

@@ -76,7 +76,7 @@ private:
         std::optional<Channel> effect = {};
         const properties::EffectCount* count = nullptr;
         /// Only set for a `none_lost` promise. `covering_sentence` replaces its description if
-        /// `widen_none_lost` extends it to unpublished messages.
+        /// `widen_none_lost` extends it to messages that never reached a broker.
         properties::NoneLost* none_lost = nullptr;
         std::string covering_sentence = {};
         /// True if the promise depends on when, or in which order, messages arrive.
@@ -98,9 +98,9 @@ private:
 
     Entry& add(std::string name, std::string sentence,
                std::unique_ptr<properties::DeliveryPromise> fold);
-    /// Extends `none_lost` to unpublished messages if another promise requires this effect for
-    /// every message. The report's `lost` column counts such messages then, and `none_lost` must
-    /// not be shown as holding next to a nonzero count.
+    /// If an `at_least_once` or `exactly_once` promise counts `effect` for every message, extends
+    /// `none_lost` to the messages that never reached a broker. The report's `lost` column then
+    /// counts those messages, and `none_lost` must not hold next to a nonzero count.
     void widen_none_lost(Channel effect);
     /// Runs `found` on each message, and reports the first violation. Vacuous without messages.
     properties::Verdict check_each(const MessageCheck& found,

@@ -16,7 +16,8 @@ struct SentQuery {
     bool is_in_transaction = false;
 };
 
-/// Describes the reply that the current process has just received. The trial must be recorded.
+/// Adds a sentence about the reply that the current process has just received to the trial's
+/// recording. Call this only if SystemContext::annotated is not null.
 void remark_on_query(const DatabaseServer& server, const SentQuery& sent, const SqlAnswer& answer);
 
 }  // namespace redeliver::own

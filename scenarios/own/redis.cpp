@@ -346,8 +346,8 @@ Outcome<bool> RedisClient::set_if_absent(const std::string& key, const std::stri
 
 Outcome<std::optional<std::string>> RedisClient::get(const std::string& key) {
     using Value = std::optional<std::string>;
-    // Without Commands::all, a GET is recorded as the operation WATCH, because saved trials have it
-    // under that name.
+    // Without Commands::all, timelines and faults call this GET request `WATCH`, because saved
+    // trials have it under that name.
     if (!connection_->has_all_commands())
         return outcome_of<Value>(connection_->send(Operation::watch, key, redis::Get{key}),
                                  text_in);

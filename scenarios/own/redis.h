@@ -69,7 +69,8 @@ public:
     explicit RedisClient(std::shared_ptr<RedisConnection> connection)
         : connection_(std::move(connection)) {}
 
-    /// XGROUP CREATE … 0 MKSTREAM. You can safely call it for a group that already exists.
+    /// XGROUP CREATE … 0 MKSTREAM. If the group already exists, this changes nothing and returns
+    /// false.
     Outcome<bool> create(const Group& group);
     /// XREADGROUP with `>`: reads entries that the group has not delivered yet. Waits up to `block`
     /// if there are none.

@@ -29,8 +29,8 @@ bool RetryLoops::is_progress_after_faults(const sim::Step& step, model::Meaning 
     if (content == Content::flaky) limit += std::numeric_limits<std::uint8_t>::max();
     if (most <= limit) return true;
 
-    // Settling is progress only for a message that can succeed. A poison message that cycles
-    // through retry topics is settled in every round.
+    // An acknowledgement or a dead letter is progress only for a message that can succeed. A poison
+    // message that cycles through retry topics is acknowledged in every round.
     const bool can_succeed = content == Content::healthy || content == Content::flaky;
     if (can_succeed && (meaning == Meaning::settled || meaning == Meaning::dead_lettered)) {
         attempts_[step.subject].is_settled = true;

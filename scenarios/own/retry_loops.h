@@ -13,7 +13,8 @@ namespace redeliver::own {
 
 /// Finds the messages that are retried without end, so that a trial need not wait for them.
 ///
-/// Only attempts after the faults count, because an outage can cause any number of them.
+/// Attempts are counted only once all faults are over, because an outage can cause any number of
+/// them.
 class RetryLoops {
 public:
     /// `faults_over` is kept by reference, because a long fault can postpone it during the trial.

@@ -97,7 +97,8 @@ struct PromiseTerms {
         in_time,
         before_settling,
         deserved_dead_letters,
-        // These require an effect only for messages that were accepted or published.
+        // The promises below demand an event only for messages that the system has accepted (see
+        // System::record_accepted) or that have reached a broker.
         accepted_at_least_one,
         accepted_exactly_one,
         between
@@ -111,8 +112,8 @@ struct PromiseTerms {
     Duration earliest = {};
     /// For ordering promises: repeated effects must be in order too, not only the first ones.
     bool orders_repeats = false;
-    /// Returns whether dead-lettering this message excuses it from having the effect. If this
-    /// function is empty, every dead letter does.
+    /// Returns whether a dead letter of this message counts for the promise, so that the message
+    /// needs no event. If this function is empty, every dead letter counts.
     std::function<bool(sim::Subject)> is_excused = {};
 };
 
@@ -123,8 +124,8 @@ struct PromiseTerms {
 struct About {
     std::string_view says = {};
     std::int64_t least = 1;  ///< The lower limit of a number, or of a duration in microseconds.
-    /// For a setting with a list of words: the values that real systems choose by mistake.
-    /// redeliver never suggests one of them as a fix.
+    /// For a setting with a list of words: the values that are known design errors. redeliver does
+    /// not suggest them as a fix.
     std::vector<std::string> mistakes = {};
     /// The upper limit of a number, or of a duration in microseconds.
     std::int64_t most = std::numeric_limits<std::int64_t>::max();
@@ -135,12 +136,13 @@ struct About {
         threshold,  ///< As for a session timeout. A trial waits for it only while work is left.
         no          ///< Affects neither pauses nor waiting, as for a retention or a work time.
     } timer = Timer::yes;
-    /// `explain` suggests a change to a setting only if its role is `choice`. A distribution always
-    /// has the role `load`. For a name that ends in `work_time`, `load` replaces `choice`.
+    /// `redeliver explain` suggests a change to a setting only if its role is `choice`. A
+    /// distribution always has the role `load`. For a name that ends in `work_time`, `load`
+    /// replaces `choice`.
     enum class Role : std::uint8_t { choice, load, limit_of_promise } role = Role::choice;
-    /// The value that turns this safeguard off, such as `none`. `run` tries it, and reports if a
-    /// story depends on the default. If no setting of the system has such a value, each setting's
-    /// first entry in `mistakes` is used.
+    /// The value that turns this safeguard off, such as `none`. `redeliver run` tries it, and
+    /// reports if a story depends on the default. If no setting of the system has such a value,
+    /// each setting's first entry in `mistakes` is used.
     std::string_view without = {};
 };
 
@@ -232,8 +234,8 @@ public:
     /// several times is returned once for each submission.
     std::optional<Arrival> next_arrival();
 
-    /// Records that the user was told that the message is accepted. From then on, `none_lost`
-    /// requires an effect for the message, even if it never reaches a broker.
+    /// Records that the system has told its client that the message is accepted, as with HTTP 202.
+    /// From then on, the `none_lost` promise covers the message, even if it never reaches a broker.
     void record_accepted(MessageId message);
 
     /// Samples the distribution for this message. Every attempt at the message gets the same value.
@@ -345,7 +347,8 @@ protected:
 
     // ------------------------------------------------------------------ promises
 
-    /// Promises that no message, or other subject of an event, has more than one `Event`.
+    /// Promises that no two `Event`s are about the same message. If the events name something else,
+    /// such as an account, that name may also occur only once.
     template <class Event>
     void at_most_once() {
         promise<Event>(own::PromiseTerms::Wants::at_most_one);
@@ -366,7 +369,7 @@ protected:
         promise<Event>(own::PromiseTerms::Wants::none_lost);
     }
     /// Promises that messages with the same key have their first `Event` in the order they were
-    /// published. In a system without a `workload`, all messages have the same key.
+    /// published to the broker. In a system without a `workload`, all messages have the same key.
     template <class Event>
     void in_order() {
         promise<Event>(own::PromiseTerms::Wants::in_order);
@@ -378,8 +381,8 @@ protected:
     void in_sent_order() {
         promise<Event>(own::PromiseTerms::Wants::in_sent_order);
     }
-    /// Promises that every message has an `Event` or is dead-lettered within `limit` after it was
-    /// sent.
+    /// Promises that every message has an `Event` or is dead-lettered within `limit` after it
+    /// arrived at the sender.
     template <class Event>
     void done_within(Duration limit) {
         promise<Event>(own::PromiseTerms::Wants::in_time, limit);
@@ -407,7 +410,7 @@ protected:
     }
 
     /// A row that is committed to this table means that the system has accepted the row's message.
-    /// `none_lost` then needs an effect for it, even if no broker ever gets the message.
+    /// The `none_lost` promise then covers it, even if no broker ever gets the message.
     void counts_as_accepted(std::string_view table);
 
     /// The overloads below make the same promises as the templates above, but count the rows in a

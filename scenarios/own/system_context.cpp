@@ -98,7 +98,7 @@ sim::NodeId SystemContext::add_node(sim::NodeSpec spec, scenarios::Role role,
         declared_.parts.push_back(info);
         kinds_.add(info->steps);
     }
-    // A node without a name only declares its part: see declare_part.
+    // A node without a name only declares a kind of broker, and is not added. See declare_part.
     if (part != nullptr && spec.name.empty()) return sim::NodeId::none;
     declared_.members.push_back({spec.name, role, info, info == nullptr ? nullptr : info->orders});
     if (part != nullptr && std::ranges::count(parts_, part) == 0) parts_.push_back(part);
@@ -387,8 +387,8 @@ void SystemContext::observe(const sim::Step& step) {
     if (retry_loops_.is_progress(step, meaning)) last_progress_ = step.at;
     if (step.kind == model::WorkStarted::kind || step.kind == model::WorkFinished::kind)
         return observe_work(step);
-    // Reports show an arrival as "accepted", but for promises it is only sent: no broker has
-    // acknowledged it yet.
+    // The message has arrived at its sender. Reports label this step "accepted", but the promises
+    // must not count it as accepted: no broker has the message yet.
     if (step.kind == model::MessageArrived::kind) return promises_.on_sent(step.subject);
     if (meaning != model::Meaning::none)
         promises_.on_broker(meaning, {step.number, step.at, step.subject});

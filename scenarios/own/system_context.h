@@ -151,8 +151,8 @@ public:
     /// Registers an event type. Throws std::logic_error if another type has the same unqualified
     /// name.
     KnownEvent& meet(const EventKind& kind);
-    /// Notes that an actor claims messages once they have been idle for `patience`. The referee
-    /// waits for such claims.
+    /// Notes that an actor claims messages once they have been idle for `patience`. OwnReferee
+    /// waits for such claims before it ends the trial.
     void note_patience(Duration patience) { claim_thresholds_.insert(patience); }
     void add_promise(const PromiseTerms& terms);
     PromiseBook& promises() { return promises_; }
@@ -175,7 +175,7 @@ public:
     /// Passes a row change to the promises. The caller has already recorded it, at `moment`.
     void note_row(std::size_t table, RowChange change, const Moment& moment);
 
-    // For the referee.
+    // For OwnReferee, which decides when the trial ends.
 
     /// The time of the last step about any message. Steps of an endless retry do not count.
     sim::Instant last_progress() const { return last_progress_; }

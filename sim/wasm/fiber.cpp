@@ -1,4 +1,4 @@
-// Fibers in WebAssembly, which cannot switch stacks. It takes the place of sim/fiber.cpp and
+// Fibers in WebAssembly, which cannot switch stacks. This file replaces sim/fiber.cpp and
 // sim/stack_overflow.cpp.
 //
 // Binaryen's Asyncify pass rewrites the linked module, so that a call stack can be saved to memory
