@@ -7,7 +7,7 @@ namespace redeliver::properties {
 
 /// Base class of the chat system's promises. `Self` defines an overload `on(step, payload)` for
 /// each kind of step that it observes. When a server loses data, the loss is recorded before `on`
-/// is called, so that a violation that it causes can be excused.
+/// is called, so that a story with `expect.excuse` can ignore a violation that the loss causes.
 template <class Self>
 class Fold : public Promise {
 public:

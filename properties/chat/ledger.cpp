@@ -16,8 +16,8 @@ using sim::Subject;
 
 namespace {
 
-/// Once a run has been published more often than this, clearing its entries from the pending list
-/// no longer counts as progress.
+/// A trial ends when it stops making progress. Once a run (a chat message) has been published more
+/// often than this, clearing its entries from the pending list no longer counts as progress.
 constexpr std::uint32_t hopeful_publications = 1'000;
 
 }  // namespace

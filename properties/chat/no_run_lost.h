@@ -5,9 +5,9 @@
 
 namespace redeliver::properties {
 
-/// `no_run_lost`, one of the four main promises: a run must end as failed, or as done with a reply.
-/// This applies to every run that ever had a row, even if the database later loses the row. A run
-/// that never had a row must have a reply if its id was returned to a user.
+/// `no_run_lost`, one of the four main promises: a run (a chat message) must end as failed, or as
+/// done with a reply. This applies to every run that ever had a row, even if the database later
+/// loses the row. A run that never had a row must have a reply if its id was returned to a user.
 class NoRunLost final : public Fold<NoRunLost> {
 public:
     explicit NoRunLost(const Terms& terms = {});

@@ -9,8 +9,8 @@ namespace redeliver::properties {
 /// workers crash or stall repeatedly. A flaky message counts as healthy if its work fails fewer
 /// times than the poison threshold.
 ///
-/// A run is exempt if a worker looked for its row and the row never appears, because no retry could
-/// process such a run.
+/// A message is exempt if a worker looked for its database row and the row never appears, because
+/// no retry could process such a message.
 class NothingHealthyIsDeadLettered final : public Fold<NothingHealthyIsDeadLettered> {
 public:
     explicit NothingHealthyIsDeadLettered(const Terms& terms = {});

@@ -26,8 +26,9 @@ void OneRunPerIntention::on(const sim::Step& step, const model::Accepted& accept
         intention.first = step.subject;
         return;
     }
-    // If a server lost the first run, a second run is the correct recovery. In a story that excuses
-    // such losses, attribute the violation to the first run, so that it is excused too.
+    // The message now has a second row (a run). If a server lost the first run, that is the correct
+    // recovery. A story with `expect.excuse` ignores violations about lost runs, so attribute the
+    // violation to the first run in that case.
     const bool is_cure = is_excused(intention.first);
     breach(step, is_cure ? intention.first : step.subject, [&] {
         return fmt::format("was accepted for the same message as {}", run_text(intention.first));

@@ -11,11 +11,11 @@
 
 namespace redeliver::properties {
 
-/// Groups the observers of a chat trial: the ledger, the rare paths and all promises. One panel is
-/// reused from trial to trial.
+/// Groups the observers of a chat trial: the ledger (what happened to each message), the counters
+/// of rare paths and all promises. One panel is reused from trial to trial.
 ///
 /// Each observer gives the same result as it would alone, but the group is faster. The observers
-/// share their per-run storage and the ledger's view of the streams, and a single virtual call
+/// share their per-message storage and the ledger's view of the streams, and a single virtual call
 /// passes a step to all that handle its kind.
 class Panel {
 public:

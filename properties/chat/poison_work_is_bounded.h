@@ -7,7 +7,8 @@
 
 namespace redeliver::properties {
 
-/// `poison_work_is_bounded`: what a poison message costs.
+/// `poison_work_is_bounded`: a poison message is worked on at most `poison_threshold` times, plus
+/// once for each crash.
 ///
 /// `poison_is_isolated` follows the delivery count, which belongs to one entry of the stream. A
 /// republisher can add more entries, and each starts from zero. This promise counts the executions

@@ -13,8 +13,8 @@
 namespace redeliver::properties {
 
 /// Measures the chat system's backlog, redeliveries and recovery times. A message that a crash
-/// interrupted counts as recovered when work on it starts again. In a batch, that can be long after
-/// the claim.
+/// interrupted counts as recovered when work on it starts again, or when it is finished without
+/// more work. In a batch, that can be long after the claim.
 class Traffic final : public StrainMeter {
 public:
     static constexpr sim::KindMask kinds =
@@ -30,7 +30,7 @@ private:
         sim::NodeId holder = sim::NodeId::none;
         bool is_over = false;
         bool was_published = false;
-        /// When a crash interrupted the message. Cleared when a worker resumes it.
+        /// When a crash interrupted the message. Cleared when it is resumed or finished.
         std::optional<sim::Instant> left_at = {};
     };
 

@@ -8,9 +8,9 @@
 
 namespace redeliver::properties {
 
-/// `work_never_overlaps`: the guarantee that locks and leases are meant to give. Work on a run may
-/// be repeated, but must not start while an earlier execution is still in progress. A crash ends an
-/// execution. A pause does not, because the worker continues when it resumes.
+/// `work_never_overlaps`: the guarantee that locks and leases are meant to give. Work on a chat
+/// message may be repeated, but must not start while an earlier execution is still in progress. A
+/// crash ends an execution. A pause does not, because the worker continues when it resumes.
 class WorkNeverOverlaps final : public Fold<WorkNeverOverlaps> {
 public:
     explicit WorkNeverOverlaps(const Terms& terms = {});

@@ -34,7 +34,7 @@ private:
 
 /// Returns the verdict of a property that has observed this recorder. A violation in which
 /// something is missing at the end, such as a reply, has no step of its own. It gets the number and
-/// time of the last step about its message.
+/// time of the last step about its message, or else of the trial's last step.
 Verdict verdict_of(Property& property, const sim::Recorder& recorder, sim::Ending ending);
 
 }  // namespace redeliver::properties

@@ -49,7 +49,8 @@ public:
 
     /// Records that a step has violated the promise. Only the first violation is kept.
     void violate(const Occurrence& when, std::string evidence);
-    /// Records that the trial has exercised the promise, so that its verdict is not vacuous.
+    /// Records that the trial has exercised the promise. Without this call, a promise that is not
+    /// violated gets the verdict `vacuous` instead of `holds`.
     void matters() { matters_ = true; }
     /// Returns the verdict. Call it once, with the last step as `end`. If the trial `was_cut_off`,
     /// effects that are still missing are not violations.

@@ -13,8 +13,9 @@ namespace redeliver::properties {
 /// Memory grows with the messages that are in flight, not with the deliveries.
 class HeldMessages {
 public:
-    /// `is_held(message)` says whether the node still holds a message. It is called in batches, a
-    /// constant number of times for each delivery on average.
+    /// Records that `node` was given `message`. `is_held(message)` says whether the node still
+    /// holds a message. It is called in batches, a constant number of times for each delivery on
+    /// average.
     template <class IsHeld>
     void add(sim::NodeId node, sim::Subject message, IsHeld is_held) {
         if (node == sim::NodeId::none) return;
@@ -30,8 +31,8 @@ public:
         messages.push_back(message);
     }
 
-    /// Empties the list of a node. The result has every message that it holds, some of them
-    /// repeatedly, and some that it no longer holds.
+    /// Empties the list of a node and returns it. The result has every message that the node holds,
+    /// some of them repeatedly, and some that it no longer holds.
     std::vector<sim::Subject> take(sim::NodeId node) {
         const auto number = static_cast<std::size_t>(node);
         if (number >= by_node_.size()) return {};
@@ -43,7 +44,7 @@ private:
 
     struct List {
         std::vector<sim::Subject> messages;
-        std::size_t limit = least_limit;  ///< The size at which it is next cleaned.
+        std::size_t limit = least_limit;  ///< At this size, `add` removes stale entries.
     };
 
     std::vector<List> by_node_;

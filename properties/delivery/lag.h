@@ -8,7 +8,7 @@
 
 #include "sim/time.h"
 
-/// Lag is the number of messages that are published and not yet settled or dropped.
+/// Lag is the number of messages that are published and not yet acknowledged or dropped.
 namespace redeliver::properties {
 
 /// Lag over time, in bounded memory: the highest lag in each of at most 256 equal buckets. Their
@@ -19,7 +19,8 @@ public:
 
     /// Sets the lag from `now` on. Times must not decrease from one call to the next.
     void set(sim::Instant now, std::uint64_t lag);
-    /// Keeps the higher lag at each time. The result is the same in any order of curves.
+    /// Merges `other` into this curve, keeping the higher lag at each time. The order in which
+    /// curves are merged does not matter.
     void add(LagCurve other);
 
     sim::Duration bucket_width() const { return width_; }

@@ -20,7 +20,7 @@ public:
         return values[number];
     }
 
-    /// A default value for a message that was never set.
+    /// Returns a copy of the message's value, or `T{}` if it was never set.
     T get(sim::Subject message) const {
         const std::vector<T>& values = by_series_[sim::series_of(message)];
         const std::size_t number = sim::number_of(message);

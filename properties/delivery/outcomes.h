@@ -8,9 +8,9 @@
 
 namespace redeliver::properties {
 
-/// A histogram of how long messages waited for their answers. Times are rounded up to two
-/// significant digits. This keeps the histogram small, and merging gives the same result in any
-/// order.
+/// A histogram of waiting times, such as how long messages waited for their answers. Times are
+/// rounded up to two significant digits. This keeps the histogram small, and merging gives the same
+/// result in any order.
 class Waits {
 public:
     struct Answered {
@@ -40,12 +40,12 @@ private:
 /// retries gave it several run ids.
 struct Outcomes {
     std::uint64_t messages = 0;
-    std::uint64_t lost = 0;  ///< Accepted, and neither answered nor failed.
+    std::uint64_t lost = 0;  ///< Messages that should have been processed, and were not.
     std::uint64_t answered_twice = 0;
     std::uint64_t worked_twice = 0;  ///< Started again though the work had not failed.
     std::uint64_t redelivered = 0;
-    std::uint64_t unawaited = 0;  ///< Messages of a system that declares no effect to wait for.
-    Waits waits;  ///< Waiting times of all messages, except those that can never succeed.
+    std::uint64_t unawaited = 0;  ///< Messages for which no promise demands any result.
+    Waits waits;                  ///< How long the messages waited for their answers.
     /// The most executions of any one poison message. Only the chat back end counts them.
     std::uint64_t poison_executions = 0;
 

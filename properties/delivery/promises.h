@@ -12,7 +12,8 @@
 /// in violation messages, and `inputs` must outlive the promise.
 namespace redeliver::properties {
 
-/// Checks that each message has at most one, at least one or exactly one effect.
+/// Checks that each message has at most one, at least one or exactly one effect, such as a stored
+/// row.
 class EffectCount final : public DeliveryPromise {
 public:
     enum class Wants : std::uint8_t { at_most_one, at_least_one, exactly_one };
@@ -74,8 +75,9 @@ private:
     MessageTable<State> states_;
 };
 
-/// Every message that was published, or acknowledged to its sender, has its effect or is
-/// dead-lettered in the end.
+/// Checks that no message is lost. If the broker has stored a message, or its sender got a
+/// confirmation, then by the end it must have its effect, such as a stored row, or be
+/// dead-lettered.
 class NoneLost final : public Completion {
 public:
     /// With `once`, a second effect is a violation too.
@@ -85,7 +87,8 @@ public:
         : Completion(std::move(event)), allowed_(allowed) {}
     void on_effect(const Occurrence& when, int change) override;
     Effects allowed() const { return allowed_; }
-    /// Also requires an effect for each planned message of `inputs` that was never published.
+    /// Extends the check to every message that the trial plans to send, even one that never reaches
+    /// the broker.
     void cover(const Inputs& inputs) { covered_ = &inputs; }
 
 private:
@@ -95,8 +98,9 @@ private:
     const Inputs* covered_ = nullptr;
 };
 
-/// A message's first effect comes between `earliest` and `latest` after it was sent. Every message
-/// that was published or accepted must have an effect, or be dead-lettered.
+/// Checks that a message's first effect, such as a stored row, comes between `earliest` and
+/// `latest` after the workload handed the message to the producer. Every message that was published
+/// or accepted must have an effect, or be dead-lettered.
 class DoneBetween final : public Completion {
 public:
     DoneBetween(const Inputs& inputs, sim::Duration earliest, sim::Duration latest,
@@ -112,7 +116,8 @@ private:
     sim::Duration latest_;
 };
 
-/// The last copy of a message is not settled before the message has its effect or is dead-lettered.
+/// Checks that consumers do not acknowledge the last copy of a message before the message has its
+/// effect, such as a stored row, or is dead-lettered.
 class SettledAfterEffect final : public Completion {
 public:
     using Completion::Completion;
@@ -121,11 +126,12 @@ public:
 private:
     bool needs_the_end() const override { return false; }
 
-    // Per message, the published copies that are neither settled nor dropped.
+    // Per message, the published copies that are neither acknowledged nor dropped.
     MessageTable<std::uint32_t> copies_;
 };
 
-/// Every message has its effect or is dead-lettered within a time after it was sent.
+/// Checks that every message has its effect, such as a stored row, or is dead-lettered. That must
+/// happen within `limit` after the workload handed the message to the producer.
 class DoneWithin final : public Completion {
 public:
     DoneWithin(const Inputs& inputs, sim::Duration limit, std::string event)
@@ -139,13 +145,15 @@ private:
     sim::Duration limit_;
 };
 
-/// Messages with the same key have their first effects in the order in which they were first
-/// published, or first sent.
+/// Checks that messages with the same key are processed in order, by looking at each one's first
+/// effect, such as a stored row. With `Of::publication`, the required order is that in which the
+/// broker first stored them. With `Of::sending`, it is that in which the workload first handed them
+/// to the producer.
 class InOrder final : public DeliveryPromise {
 public:
     using NameOf = std::function<std::string(sim::Subject)>;
     enum class Of : std::uint8_t { publication, sending };
-    /// With `all`, the order 1, 2, 1 is a violation too.
+    /// With `all`, repeated effects count too: processing messages 1, 2, 1 is a violation.
     enum class Effects : std::uint8_t { first, all };
 
     InOrder(const Inputs& inputs, NameOf name_of, std::string event, Of order = Of::publication,
@@ -176,11 +184,12 @@ private:
     Effects effects_;
     std::uint32_t ranked_ = 0;
     MessageTable<State> states_;
-    /// For each key, the message with the highest rank among those that have had an effect.
+    /// For each key, the message with the highest rank among those that have had an effect. Reset
+    /// to `none` if that message's effect is undone.
     std::vector<sim::Subject> latest_;
 };
 
-/// Only messages that can never succeed are dead-lettered.
+/// Checks that a message is dead-lettered only if it can never succeed.
 class DeadLettersDeserved final : public DeliveryPromise {
 public:
     explicit DeadLettersDeserved(const Inputs& inputs) : inputs_(inputs) {}

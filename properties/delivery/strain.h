@@ -25,15 +25,16 @@ struct Strain {
     /// Redeliveries: every delivery of a published copy except its first.
     std::uint64_t repeated_deliveries = 0;
     std::uint64_t dead_letters = 0;
-    /// The peak number of messages that were published and not yet settled.
+    /// The peak number of messages that were published and not yet acknowledged or dropped.
     std::uint64_t backlog = 0;
-    /// The peak length of any stream, including entries that are already settled.
+    /// The peak length of any stream, including entries that are already acknowledged.
     std::uint64_t stream_length = 0;
     /// The backlog over time. For several trials, the highest at each time.
     LagCurve lag;
     /// The backlog over time of each Kafka partition, by partition name.
     std::map<std::string, LagCurve> partition_lags;
-    /// The drain time of each trial that published a message.
+    /// For each trial that published a message, the time from its last new message until the
+    /// backlog was empty for good.
     Waits drains;
 
     void add(const Strain& others);
@@ -66,12 +67,12 @@ public:
 private:
     /// The state of one message. It is kept small, because a trial can have millions of messages.
     struct Message {
-        std::uint16_t copies = 0;       ///< Copies that are published and not yet settled.
+        std::uint16_t copies = 0;       ///< Copies in the backlog: not yet acked or dropped.
         std::uint16_t undelivered = 0;  ///< Copies that have not been delivered yet.
         sim::NodeId holder = sim::NodeId::none;
         std::uint8_t deliveries = 0;  ///< Counted up to 2.
         bool was_published : 1 = false;
-        /// The last copy to leave the backlog was dropped, not settled.
+        /// The last copy to leave the backlog was dropped, not acknowledged.
         bool was_dropped : 1 = false;
     };
     static_assert(sizeof(Message) == 8);
@@ -88,7 +89,7 @@ private:
     std::map<sim::Name, std::uint64_t> lengths_;
     MessageTable<Message> messages_;
     HeldMessages held_;
-    /// When a crash interrupted each message that has not been delivered again since.
+    /// When a crash interrupted each message that has not been redelivered or acknowledged since.
     std::map<sim::Subject, sim::Instant> left_at_;
 };
 

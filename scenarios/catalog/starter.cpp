@@ -195,8 +195,8 @@ constexpr std::array workload_in_code = {
 std::string setting_lines(const Setting& setting) {
     std::string says = meaning_of(setting);
     says += fmt::format("{}Allowed: {}.", says.empty() ? "" : " ", setting.allowed);
-    // A setting that lists all its values as mistakes, such as `broker`, only does so to be left
-    // out of suggested fixes. Do not call those values unsafe.
+    // `mistakes` holds the values that are never suggested as a fix. Some settings, such as
+    // `broker`, list all their values there only for that purpose. Do not call those values unsafe.
     if (!setting.mistakes.empty() && setting.mistakes.size() != setting.words.size())
         says += fmt::format(" Known to be unsafe: {}.", fmt::join(setting.mistakes, ", "));
     const bool is_number = setting.words.empty() && setting.allowed.starts_with("a number");

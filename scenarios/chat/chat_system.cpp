@@ -55,7 +55,7 @@ bool is_owed(const PromiseVerdict& promise) {
 }
 
 /// Decides when a chat trial ends, and collects its verdicts. A trial ends when no work is left, or
-/// when nothing has made progress for the quiet period.
+/// when nothing has made progress for the time that `quiet_of` returns.
 class ChatReferee final : public Referee {
 public:
     void watch(Deployment& deployment, const Scenario& scenario, const Plan& plan,
@@ -143,7 +143,8 @@ private:
     sim::World* world_ = nullptr;
     std::size_t messages_ = 0;
     Duration quiet_{};
-    /// The later of two times: the last planned submission, and the end of the fault window.
+    /// The later of two times: the last planned submission, and the end of the period for injecting
+    /// faults.
     sim::Instant last_input_or_fault_{};
 };
 

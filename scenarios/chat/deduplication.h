@@ -17,7 +17,7 @@ namespace redeliver::scenarios {
 /// again, so a crashed worker may have left it behind.
 enum class Delivery : std::uint8_t { first, again };
 
-/// The decision whether a worker should process a run that it has received.
+/// The decision whether a worker should process a run (a chat message) that it has received.
 struct Turn {
     enum class Whose : std::uint8_t {
         mine,     ///< Process the run.
@@ -28,9 +28,9 @@ struct Turn {
     model::Status settled_as = model::Status::done;  ///< The run's status, if `whose` is `nobodys`.
 };
 
-/// A worker's strategy for answering each run only once. A strategy can make a check before the
-/// work, and can make storing the reply conditional. This base class does neither, and stores every
-/// reply. The subclasses are in deduplications.cpp.
+/// A worker's strategy for answering each run (a chat message) only once. A strategy can make a
+/// check before the work, and can make storing the reply conditional. This base class does neither,
+/// and stores every reply. The subclasses are in deduplications.cpp.
 class Deduplication {
 public:
     /// The dependencies of a strategy. All of them must outlive the strategy.

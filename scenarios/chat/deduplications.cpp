@@ -1,5 +1,5 @@
-// The deduplication strategies, both correct ones and common mistakes. Each is self-contained, as
-// you would write it in a real worker.
+// The deduplication strategies, both correct ones and common bugs. Each is self-contained, as you
+// would write it in a real worker.
 
 #include <optional>
 
@@ -33,8 +33,8 @@ class CheckThenInsert final : public Deduplication {
     }
 };
 
-/// Marks the run in Redis with SET NX PX before the work. This is a mistake: if the worker then
-/// crashes, the run is marked as done but was never processed.
+/// Marks the run in Redis with SET NX PX before the work. This is a deliberate bug: if the worker
+/// then crashes, the run is marked as done but was never processed.
 class SetnxBeforeWork final : public Deduplication {
     using Deduplication::Deduplication;
 
@@ -79,7 +79,7 @@ class ProcessedBefore final : public ProcessedMessages {
 };
 
 /// Like ProcessedMessages, but inserts the marker after the reply is committed. After a crash
-/// between the two, the next worker stores the reply again.
+/// between the two, the next worker can store the reply again.
 class ProcessedAfter final : public Deduplication {
     using Deduplication::Deduplication;
 
@@ -97,9 +97,9 @@ class ProcessedAfter final : public Deduplication {
 /// Moves the status from `pending` to `running` to `done`. Each UPDATE must match a row.
 ///
 /// A worker that crashes leaves the run `running`, which looks the same as a run in progress. So a
-/// worker may take over a `running` run if its entry is redelivered, which happens after the idle
-/// threshold. If the first worker was only slow, both do the work, but only the first UPDATE to
-/// `done` matches.
+/// worker may take over a `running` run if its entry is redelivered, for example by a claim after
+/// the idle threshold. If the first worker was only slow, both do the work, but only the first
+/// UPDATE to `done` matches.
 class StateMachine : public Deduplication {
     using Deduplication::Deduplication;
 
@@ -128,7 +128,7 @@ private:
     }
 };
 
-/// Like StateMachine, but never checks whether an UPDATE matched a row. This is a mistake.
+/// Like StateMachine, but never checks whether an UPDATE matched a row. This is a deliberate bug.
 class StateMachineUnchecked final : public StateMachine {
     using StateMachine::StateMachine;
 
@@ -198,8 +198,9 @@ class Lease final : public LeaseWithoutFencing {
     }
 };
 
-/// A mistake: the transaction that stores the reply renews the lease without checking who holds it.
-/// It takes the lease back from a worker that has taken over, and both workers store a reply.
+/// A deliberate bug: the transaction that stores the reply renews the lease without checking who
+/// holds it. It takes the lease back from a worker that has taken over, so both workers can store a
+/// reply.
 class LeaseRenewedBlindly final : public LeaseWithoutFencing {
     using LeaseWithoutFencing::LeaseWithoutFencing;
 

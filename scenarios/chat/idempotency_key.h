@@ -7,8 +7,8 @@
 
 namespace redeliver::scenarios {
 
-/// An idempotency key: `key-6` for message 6, or `key-6-2` for its second attempt. The text is
-/// stored inline, so that a request that holds a key can be copied as plain bytes.
+/// An idempotency key: `key-6` for message 6, or `key-6-2` if its second attempt gets a new key.
+/// The text is stored inline, so that a request that holds a key can be copied as plain bytes.
 class IdempotencyKey {
 public:
     IdempotencyKey() = default;

@@ -6,8 +6,8 @@
 
 namespace redeliver::scenarios {
 
-/// Summarizes each run of a recorded chat trial: its final status, and counts such as deliveries
-/// and replies.
+/// Summarizes each run (a chat message) of a recorded trial: its final status, and counts such as
+/// deliveries and replies.
 std::vector<MessageLife> lives_of_runs(const Recording& recording);
 
 }  // namespace redeliver::scenarios

@@ -14,8 +14,8 @@ std::uint16_t value_number(Enum value) {
     return static_cast<std::uint16_t>(value);
 }
 
-/// Returns the policy's default value as a number. Returns nothing for a policy that is not a
-/// choice between named values, such as a duration.
+/// Returns the default value of a chat setting as a number. Returns nothing for a setting that is
+/// not a choice between named values, such as a duration.
 std::optional<std::uint16_t> default_of(Policy policy) {
     const scenarios::System system;
     switch (policy) {

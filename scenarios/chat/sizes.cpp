@@ -16,8 +16,8 @@ std::vector<WordSetting> words_of_chat() {
         std::ranges::replace(path, '/', '.');
         all.push_back({std::move(path), {words.begin(), words.end()}});
     };
-    // These server settings are not in the policy table, because no step records them as a
-    // decision.
+    // Add these server settings by hand. `policy_table()` lacks them, because no `Decided` step
+    // records their use.
     add("/system/broker/appendfsync", json::words_of(Appendfsync{}));
     add("/system/database/synchronous_commit", json::words_of(SynchronousCommit{}));
     add("/system/database/replication", json::words_of(Replication{}));

@@ -161,7 +161,7 @@ Settings Checkout::read_settings() {
                           .mistakes = {"rocketmq", "kafka"}});
     all.has_refunds = setting("refunds", "false", {"true", "false"},
                               {.says = "whether each order is refunded 100 ms after it is placed",
-                               // Dropping refunds is never suggested as a fix either.
+                               // Turning refunds off is never suggested as a fix either.
                                .mistakes = {"true", "false"}}) == "true";
     all.transaction_time = setting("transaction_time", sim::fixed(10ms),
                                    {.says = "how long the order's database transaction stays open",

@@ -146,8 +146,9 @@ private:
     /// Detects a duplicate and changes the stock in one transaction.
     Result apply(const Event& event, const std::string& key) {
         const std::string order = system_.name_of(event.order);
-        // Record the setting `deduplication` only where it can cause a violation, because the
-        // explanation of a failure points at that step.
+        // `decided` records a step that says that the service acted on `deduplication`.
+        // Explanations of failures point at that step, so record it only where the setting can be
+        // to blame.
         const bool is_decisive = settings_.deduplication.starts_with("conditional_update")
                                      ? event.operation.version == refunded.version
                                      : settings_.deduplication != "inbox";

@@ -1,4 +1,5 @@
-// The shop, its tasks, their settings and their promises. None of it depends on the mechanism.
+// The shop, its tasks, their settings and their promises. The ways to delay a task are in
+// mechanisms.cpp.
 
 #include "scenarios/delays/delays.h"
 

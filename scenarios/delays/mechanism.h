@@ -57,7 +57,7 @@ struct Application {
 /// Keeps tasks until they are due, and then runs them.
 class Mechanism {
 public:
-    /// Returns false if the task must be scheduled again.
+    /// Schedules a task. Returns false if the caller must try again.
     using Schedule = std::function<bool(const Task&)>;
 
     virtual ~Mechanism() = default;
@@ -74,7 +74,8 @@ public:
     virtual std::uint64_t changes() const { return 0; }
 };
 
-/// Adds the nodes of the mechanism that the settings choose, and of no other.
+/// Creates the mechanism that the setting `mechanism` selects. Only its servers are added to the
+/// simulation.
 std::unique_ptr<Mechanism> make_mechanism(const Application& application);
 
 }  // namespace redeliver::delays

@@ -1,4 +1,5 @@
-// The ways to run a task later. Each class has the shop's side and the worker's side.
+// The ways to run a task later. In each class, `scheduler` is how the shop schedules a task.
+// Workers run due tasks in `work`, except with the timing wheel, where the shop runs them.
 
 #include <algorithm>
 #include <chrono>

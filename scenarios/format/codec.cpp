@@ -15,7 +15,8 @@ void forget_schema(json::Value& object) {
                   [](const json::Value& member) { return member.key == "$schema"; });
 }
 
-/// Parses a file that holds a scenario, or a case that contains one, and removes `$schema`.
+/// Parses a file that holds a scenario, or a case (a saved trial) that contains one, and removes
+/// `$schema`.
 json::Value parse_file(std::string_view text, std::string_view file_name) {
     json::Value whole = json::parse(text, file_name);
     forget_schema(whole);

@@ -10,9 +10,9 @@
 
 namespace redeliver::scenarios {
 
-/// Applies the `--set` arguments to a story or a case, in order. A rejected setting is retried
-/// after the others, because it may depend on them: `brokers=1` needs `replication.factor=1`. If
-/// some still fail, throws the BadInput of the first.
+/// Applies the `--set` arguments to a story or a case (a saved trial), in order. A rejected setting
+/// is retried after the others, because it may depend on them: `brokers=1` needs
+/// `replication.factor=1`. If some still fail, throws the BadInput of the first.
 template <class Target>
 void apply_settings(Target& target, std::vector<std::string> settings) {
     while (!settings.empty()) {

@@ -18,8 +18,8 @@ std::string text_with_settings(std::string_view text, const std::vector<std::str
 /// in `text_with_settings`.
 std::string text_changed_to(std::string_view text, const Scenario& after);
 
-/// Prepares a story for editing: the result also expects the promises to hold that the original was
-/// written to break. Expected totals and rare paths are removed, because they describe the design
+/// Prepares a story for a user to edit. Promises that the original expects to break are expected to
+/// hold in the result. Expected totals and rare paths are removed, because they describe the design
 /// before the edit.
 std::string text_to_edit(std::string_view text);
 

@@ -1,4 +1,5 @@
-// The worker, the sender, their settings and their promises. None of it depends on the broker.
+// The worker, the sender, their settings and their promises. The code that talks to each broker is
+// in brokers.cpp.
 
 #include "scenarios/jobs/jobs.h"
 

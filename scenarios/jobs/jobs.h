@@ -33,7 +33,7 @@ struct Delivery {
 /// client.
 class Broker {
 public:
-    /// Returns false if the job must be sent again.
+    /// Publishes a job. Returns false if the caller must try again.
     using Send = std::function<bool(const Arrival&)>;
     /// Waits for a job. With RabbitMQ and Pulsar, the wait has no time limit. If this returns
     /// nothing, call it again.
@@ -90,7 +90,8 @@ struct Settings {
     Duration deliver_after{};
 };
 
-/// Adds the nodes of the broker that the settings choose, and of no other.
+/// Creates the adapter for the broker that the setting `broker` selects. Only that broker's nodes
+/// are added to the simulation.
 std::unique_ptr<Broker> make_broker(System& system, const Settings& settings);
 
 const scenarios::SystemKind& kind();
@@ -121,7 +122,7 @@ private:
     void run_sender();
     void run_worker(int number);
     void handle(const Delivery& delivery);
-    /// Returns false if the attempt has failed.
+    /// Works on the job once. Returns false if the work fails.
     bool attempt(Job& job);
     std::optional<std::string> find_overwrite(MessageId id) const;
 

@@ -26,7 +26,7 @@ struct Cause {
 };
 
 /// Explains the parse error at byte `at`, if its cause is an encoding other than UTF-8, a Markdown
-/// code fence or typographic quotes. Returns nothing if the JSON itself is wrong.
+/// code fence, or typographic or single quotes. Returns nothing for any other cause.
 std::optional<Cause> cause_of_error(std::string_view text, std::size_t at);
 
 }  // namespace redeliver::scenarios::json

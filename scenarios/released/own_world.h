@@ -54,7 +54,8 @@ private:
     sim::FaultPlan faults_;
 };
 
-/// Returns the run in the field `runId` of a stream entry, or `Subject::none` if it names no run.
+/// Returns the message, such as `run-3`, that the field `runId` of a stream entry names. Returns
+/// `Subject::none` if it names none.
 sim::Subject run_in(const BrokerClient::Entry& entry);
 
 /// A user-defined kind of step, without a payload. Number your kinds from 0. A number that is too

@@ -129,7 +129,8 @@ private:
         }
     }
 
-    /// The mistake: a consumer group gives each update to any free worker.
+    /// The worker for `routing=group`. A consumer group gives each update to any free worker, so
+    /// one user's updates can be reordered.
     void run_group_member(int number) {
         RedisClient redis = redis_.client();
         DatabaseClient database = database_.client();

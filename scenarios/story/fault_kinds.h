@@ -21,8 +21,9 @@ using model::Whom;
 class SystemKind;
 struct Member;
 
-/// The two lists are sorted by number, and `fault_kinds` has only the kinds that a random plan can
-/// use. `add_system` invalidates what these four functions return.
+/// `fault_kinds` lists the kinds of fault that can be injected at random, and `fault_variants`
+/// lists the variants that a search can try. Both are sorted by their enum values. `add_system`
+/// invalidates what these four functions return.
 std::span<const FaultInfo> fault_kinds();
 std::span<const VariantInfo> fault_variants();
 const FaultInfo& info_of(FaultKind kind);

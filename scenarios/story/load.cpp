@@ -37,8 +37,8 @@ Duration scaled(Duration time, std::uint64_t by, std::uint64_t divided_by) {
     return Duration{static_cast<std::int64_t>(std::min(product, longest))};
 }
 
-/// Whether, under this policy, a worker processes a duplicate while the original is still in
-/// progress.
+/// Whether, with this deduplication strategy, a worker processes a duplicate while the original is
+/// still in progress.
 bool works_on_all_that_comes(Deduplicate policy) {
     switch (policy) {
     case Deduplicate::unique_reply:

@@ -35,7 +35,8 @@ struct Ranked {
 };
 
 /// Chooses `count` different messages at random, for example to make them poison. Each message gets
-/// a random rank, and the lowest ranks win. So adding a message changes at most one choice.
+/// a random rank, and the lowest ranks win. So adding a message replaces at most one of the chosen
+/// messages.
 std::vector<Ranked> choose(const Choices& choices, Label label, std::uint32_t messages,
                            std::uint32_t count) {
     std::vector<Ranked> least(std::min(count, messages));  // A heap, with the greatest on top.
@@ -334,7 +335,7 @@ private:
 
     /// Chooses a random operation that satisfies `wanted`. Three times out of four, only operations
     /// on a message are considered, because polls for new messages are numerous and all alike.
-    /// Operations after the fault window are excluded, because a fault there would never fire.
+    /// Operations after `until_` are excluded, because the period for faults is over.
     template <class Wanted>
     const AddressEntry* pick(FaultKind kind, Phase place, const Draws& draws, Wanted wanted) const {
         const auto [known, is_new] = candidates_.try_emplace({kind, place});
@@ -375,7 +376,7 @@ private:
 
     const Scenario& scenario_;
     const AddressBook& book_;
-    sim::Instant until_;  // The end of the fault window.
+    sim::Instant until_;  // The end of the period in which faults are placed.
     std::string nobody_;
     std::vector<std::string> names_;
     std::vector<Role> roles_;           // The role of each node in `names_`.

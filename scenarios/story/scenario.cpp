@@ -45,8 +45,8 @@ namespace {
 
 }  // namespace
 
-// The end of the fault window: the story's own value, or else a default that is computed from its
-// messages and pinned faults.
+// Returns the end of the period for faults: the story's own value, or else a default that is
+// computed from its messages and pinned faults.
 Duration faults_until(const Scenario& scenario) {
     if (scenario.faults.until) return *scenario.faults.until;
     if (scenario.faults.start_until) return *scenario.faults.start_until;

@@ -78,7 +78,7 @@ struct ReachedPath {
     std::uint64_t count = 0;
 };
 
-/// A total, such as `replies`.
+/// The final value of one of a trial's counters, such as `replies`.
 struct Total {
     std::string_view name;
     std::uint64_t value = 0;
@@ -131,7 +131,7 @@ public:
     }
 };
 
-/// A world and its referee, set up as far as all trials of a story have in common. `load` adds what
+/// A world and its referee, with only the setup that all trials of a story share. `load` adds what
 /// is specific to one trial.
 class PreparedTrial {
 public:
@@ -150,7 +150,7 @@ struct Setting {
     std::string usual;    ///< The default value, such as `abandoned_first`.
     std::string allowed;  ///< The allowed values: `1 to 10000`, `a duration`, or a list of words.
     std::string meaning;
-    /// Values that are never suggested as a fix. Most of them model mistakes of real systems.
+    /// Values that are never suggested as a fix. Most of them model bugs of real systems.
     std::vector<std::string> mistakes;
     /// The value that turns the feature off, such as no unique key or no republisher.
     std::optional<std::string> without;
@@ -167,7 +167,7 @@ struct Redesign {
     std::string says;                   ///< A description, such as `acknowledge last in billing`.
     /// The change only waits longer for an outage to end, so it is never called a fix.
     bool only_retries_longer = false;
-    /// Changes of the same family differ only in strength, and only the first is shown.
+    /// Changes with the same `family` differ only in strength.
     std::string family = {};
     /// The tables in which the change skips some writes on purpose, such as stale updates.
     std::vector<std::string> guards = {};
@@ -195,7 +195,7 @@ struct CoveragePoint {
     std::optional<std::size_t> follows = {};
     /// Why this point is unreachable, if the design alone shows that.
     std::string mistake = {};
-    /// Reaching this point takes two failures.
+    /// Reaching this point takes at least two failures.
     bool needs_two_faults = false;
 };
 
@@ -289,7 +289,8 @@ public:
     /// How long after its arrival a message may still have to wait before it is due.
     virtual Duration work_delay(const Scenario&) const { return {}; }
 
-    /// How long a message must be held up for the design's own timers, such as an expiry, to fire.
+    /// How long a message must be held up for a pipeline's own timers, such as the expiry of a
+    /// session lock, to fire. Clean-up jobs and redrives are ignored. Zero for other systems.
     virtual Duration longest_timer() const { return {}; }
 
     /// Reads or writes the system's settings as JSON.
@@ -309,7 +310,7 @@ public:
     /// Warnings about what the design allows but its author probably did not intend. Each is one
     /// sentence.
     virtual std::vector<std::string> warnings() const { return {}; }
-    /// Whether the system checks this promise on its own, in addition to those in the story.
+    /// Whether the system checks this promise although the pipeline's design does not declare it.
     virtual bool is_implied(std::string_view /*promise*/) const { return false; }
     /// The operations, such as `UPDATE orders`, in which two messages of one session can race
     /// because they use the same row or lock.

@@ -1,5 +1,5 @@
 // A gateway queues the messages of users, and workers reply to them. The settings choose the
-// queue, and switch on common mistakes with Redis Streams.
+// queue, and switch on common bugs with Redis Streams.
 
 #include "scenarios/streams/streams.h"
 
@@ -214,7 +214,7 @@ private:
 
     // ------------------------------------------------------------------ the work
 
-    /// Returns false if the work has failed.
+    /// Works on the message once. Returns false if the work fails.
     bool attempt(MessageId id) {
         using model::Content;
         Arrival& arrival = failures_.at(id);
@@ -254,7 +254,8 @@ private:
         }
     }
 
-    /// The row stays locked during the work, and a crash releases it.
+    /// Locks one queued row, answers its message and deletes the row. Returns true on success. The
+    /// row stays locked during the work, and a crash releases it.
     bool handle_row(DatabaseClient& database) {
         const auto found = database.query("SELECT * FROM runs LIMIT 1 FOR UPDATE SKIP LOCKED");
         if (!succeeded(found) || found->rows.empty()) return false;
@@ -423,8 +424,8 @@ Settings Streams::read_settings() {
                      .most = Duration{1h}.count(),
                      .timer = About::Timer::no};
     };
-    // Declares a setting with a correct default and one mistake. Returns true if the mistake is
-    // set.
+    // Declares a setting with two values: `correct`, the default, and `wrong`, which switches on a
+    // bug. Returns true if the story selects `wrong`.
     const auto mistake = [this](std::string_view name, std::string_view correct, const char* wrong,
                                 std::string_view says) {
         return setting(name, correct, {correct, wrong}, {.says = says, .mistakes = {wrong}}) ==
