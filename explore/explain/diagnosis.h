@@ -20,16 +20,17 @@ struct RecordedTrial {
 /// Everything that is known about the unexpected results of one seed.
 struct Diagnosis {
     std::vector<scenarios::SurpriseReport> surprises;  ///< Never empty.
-    /// Absent if the surprises (unexpected results) belong to no seed.
+    /// The seed's trial. Absent if the unexpected results belong to no seed.
     std::optional<RecordedTrial> trial = {};
-    std::optional<ExplainedCase> explained = {};  ///< Explains the first surprise.
-    /// Which faults of `trial` are needed to cause the first surprise. The faults in `explained`
-    /// belong to the shrunk trial, which numbers them differently.
+    std::optional<ExplainedCase> explained = {};  ///< Explains the first unexpected result.
+    /// Which faults of `trial` are needed to cause the first unexpected result. The faults in
+    /// `explained` belong to the shrunk trial, which numbers them differently.
     std::vector<scenarios::FaultNeed> faults = {};
 };
 
-/// Groups a story's surprises (unexpected results) by seed. Surprises without a seed come last. If
-/// a promise that the system added implicitly is broken, the user's own broken promises go first.
+/// Groups a story's surprises (unexpected results) by seed. Surprises without a seed come last. The
+/// exception is when a promise that the system added implicitly is broken: then the other broken
+/// promises go first.
 std::vector<std::vector<scenarios::SurpriseReport>> surprises_by_seed(
     const scenarios::Scenario& story, const scenarios::StoryResult& result);
 
@@ -45,8 +46,9 @@ public:
 
     RecordedTrial record(const scenarios::Scenario& story, std::uint64_t seed);
 
-    /// Records the trial of the first surprise. Also explains that surprise if it is a broken
-    /// promise, `explains` is set, and some budget is left.
+    /// `surprises` are results that the story does not expect. Records the trial of the first one,
+    /// if it names a seed. Also explains that result if it is a broken promise, `explains` is set,
+    /// and some budget is left.
     Diagnosis diagnose(const scenarios::Scenario& story,
                        std::vector<scenarios::SurpriseReport> surprises, bool explains);
 

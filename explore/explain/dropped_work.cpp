@@ -23,7 +23,8 @@ constexpr std::uint32_t most_messages_in_turn = 3;
 constexpr std::size_t trials_that_must_agree = 3;
 constexpr std::uint64_t most_seeds_in_turn = 20;
 
-/// A design that never settles must not hold up the search.
+/// The event limit of one trial, so that a design that never comes to rest cannot hold up the
+/// search.
 constexpr std::uint64_t most_events_in_turn = 200'000;
 
 /// How many effects a message has of each kind, keyed by Effect::noun.
@@ -37,7 +38,8 @@ Counts effects_of(const TrialResult& result, std::uint32_t number) {
     return counts;
 }
 
-/// Healthy messages, each sent after the one before has settled.
+/// A workload of healthy messages (not poison or flaky). Each arrives after the one before is
+/// finished.
 struct InTurn {
     std::uint32_t messages = 1;
     Duration gap{};
@@ -101,7 +103,8 @@ std::string work_dropped_by(TrialRunner& runner, const Scenario& story, const st
         return run_in_turn(runner, design, {}).end.time_since_epoch();
     };
     const Duration gap = 2 * std::max(time_alone(story), time_alone(changed)) + 1s;
-    // If no trial is conclusive, retry with fewer messages: the design may have run out of stock.
+    // If no trial is conclusive, retry with fewer messages: several orders may use up a limited
+    // stock, for example.
     for (std::uint32_t messages = most_messages_in_turn; messages > 0; --messages) {
         std::size_t losses = 0;
         for (std::uint64_t seed = 1; seed <= most_seeds_in_turn; ++seed) {

@@ -30,7 +30,7 @@ constexpr int most_doublings = 6;
 /// The maximum number of fixes to suggest. Nobody reads more.
 constexpr std::size_t most_ways_out = 4;
 
-/// Safety margins, in percent of the number or duration that just fixes the case. The whole story
+/// Safety margins, in percent of the number or duration that barely fixes the case. The whole story
 /// may need more, because restarts and queueing also take time.
 constexpr std::array margins = {100, 125, 200, 400};
 
@@ -160,7 +160,7 @@ private:
 
     void keep_what_is_proven() {
         Prover prover(runner_, whole_story_, broken_, breakage_, patience_);
-        paying_ = &margin_budget_;  // Margins rerun the case, whose own budget may be used up.
+        paying_ = &margin_budget_;  // The case's own budget may be used up by now.
         std::vector<Variation> found = std::exchange(explanation_.passing, {});
         std::ranges::stable_sort(found, {}, [&](const Variation& each) {
             return std::pair(distance(each), std::ranges::find(knobs_, path_in(each), &Knob::path));
@@ -193,9 +193,10 @@ private:
             explanation_.extent = Explanation::Extent::budget_ended;
     }
 
-    /// Checks the story's own repair and the default values first, because a number or duration
-    /// takes several times as many trials. A value that only partly helps is combined with a second
-    /// setting, unless another value is a fix alone and leaves no more promises broken.
+    /// Checks the story's own repair (`repaired_by`) and the default values first, because checking
+    /// a number or duration takes several times as many trials. A value that only partly helps is
+    /// combined with a second setting, unless another value is a fix alone and leaves no more
+    /// promises broken.
     void check_likely_values(Prover& prover, std::vector<Variation>& found,
                              const std::function<bool(std::size_t)>& check) {
         const auto is_likely = [](const Variation& each) {
@@ -358,7 +359,8 @@ private:
                          verdict_of(*result, breakage_.promise).holds};
     }
 
-    /// Runs the case with this setting, or uses the cached result. Returns nothing if it fails.
+    /// Runs the case with this setting, or uses the cached result. Returns nothing if the setting
+    /// is invalid or does not fix the case, or if the budget is used up.
     std::optional<Kept> passes(const std::string& setting) {
         const auto known = settings_.find(setting);
         if (known != settings_.end()) return known->second;
@@ -411,7 +413,7 @@ private:
         variation.faults = how.faults;
         variation.also_breaks = how.also_breaks;
         variation.violations_left = how.violations_left;
-        // Skip duplicates: the story's repair may be found again as a number or a default.
+        // Skip duplicates: the value from `repaired_by` may be found again by the search.
         if (std::ranges::count(explanation_.passing, variation.setting, &Variation::setting) == 0)
             explanation_.passing.push_back(std::move(variation));
     }

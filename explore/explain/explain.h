@@ -65,11 +65,12 @@ struct Explanation {
 
 /// Explains a broken case by rerunning it without each fault, without its schedule, and with one
 /// setting changed at a time.
-/// A policy (a setting with named values) gets each other value that is not marked as a mistake. An
-/// amount (a number or duration) is doubled and halved, up to a factor of 64. Once the promise
+/// A policy (a setting with named values) gets each other value that is not in Setting::mistakes.
+/// An amount (a number or duration) is doubled and halved, up to a factor of 64. Once the promise
 /// holds, the threshold is bisected to two digits. An amount that helps only between two tried
-/// values is missed. A system with named repairs gets those instead. Each change that helps the
-/// case goes to the Prover, and an amount is also tried with a safety margin.
+/// values is missed. If the system offers design changes (Redesign) for the promise, those are
+/// tried instead of the settings. Each change that helps the case goes to the Prover, and an amount
+/// is also tried with a safety margin.
 /// The search also walks back from the violation, step by step, until some other continuation keeps
 /// the promise.
 /// Fixes are sorted by put_smallest_first. Among those of equal rank, an amount generally comes

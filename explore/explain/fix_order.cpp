@@ -13,7 +13,7 @@ namespace {
 
 auto rank_of(const Variation& fix) {
     const bool is_named = fix.origin == Variation::Origin::repair;
-    // Poison executions break ties: of two ways to republish, one may rerun a poison message often.
+    // On a tie, prefer the fix that executes a poison message less often.
     return std::tuple(is_named ? 0 : fix.violations_left, fix.parts, !is_named,
                       fix.price.after.poison_executions);
 }
@@ -23,7 +23,7 @@ auto rank_of(const Variation& fix) {
 bool needs_repair_too(const Scenario& story, std::string_view explained, std::string_view other) {
     const Expected expected = expected_of(story, other);
     // An unlisted promise counts too, unless it is a normal cost. For example, a republisher makes
-    // up for an early acknowledgement, but only hides that mistake.
+    // up for an early acknowledgement, but only hides that bug.
     if (expected == Expected::nothing) return !is_a_cost(story, other);
     return expected == Expected::holds ||
            (expected == Expected::breaks && expected_of(story, explained) == Expected::breaks);

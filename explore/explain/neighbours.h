@@ -15,9 +15,9 @@ namespace redeliver::scenarios {
 /// One change to a case: either a fault is removed, or a setting gets another value.
 struct OneChange {
     std::optional<std::size_t> without_fault = {};  ///< The removed fault's position in the plan.
-    /// `worker.claim`; empty if a fault is removed.
+    /// The changed setting, such as `worker.claim`. Empty if a fault is removed.
     std::string path = {};
-    std::string value = {};  ///< `never`
+    std::string value = {};  ///< The setting's new value, such as `never`.
 
     /// `worker.claim=never`, as `--set` takes it.
     std::string setting() const { return path + "=" + value; }

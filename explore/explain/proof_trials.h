@@ -30,7 +30,7 @@ public:
     struct Entry {
         sim::Fault fault;
         FaultClass kind;
-        std::string performer;  ///< The group of the node whose step triggers the fault.
+        std::string performer;  ///< The node whose step triggers the fault, without its number.
         Duration fires_by{};
     };
 

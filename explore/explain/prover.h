@@ -23,9 +23,10 @@ public:
            const Patience& patience);
 
     /// Fills in `change.price` and `change.proof`. Returns false if the change must not be offered:
-    /// it drops healthy work, fails in the story, breaks something that held, or the case's fault
-    /// still breaks the promise at another step. For the story's own repair or a default value, a
-    /// violation under a single fault is only recorded in `change.proof`.
+    /// it skips the work of healthy messages, fails in the story, breaks something that held, or
+    /// the case's fault still breaks the promise at another step. For the story's own repair
+    /// (`repaired_by`) or a default value, a violation under a single fault is only recorded in
+    /// `change.proof`.
     bool prove(Variation& change);
     /// A trial that shows why the last change is not a fix, if there is one.
     const std::optional<Counterexample>& counterexample() const { return counterexample_; }
@@ -71,8 +72,8 @@ private:
     WholeStory whole_story_;
     std::optional<ProofTrials> unchanged_;
     std::map<std::size_t, Weakness> weaknesses_;
-    /// The class of each fault that fired in the case, and the group of the node at which it fired.
-    /// The group is empty if the fault targets a server.
+    /// The class of each fault that fired in the case, and the name of the node at which it fired,
+    /// without its number. The name is empty if the fault targets a server.
     std::optional<std::set<std::pair<FaultClass, std::string>>> faults_of_case_;
     std::optional<Counterexample> counterexample_;
     std::optional<Rejection> rejection_;

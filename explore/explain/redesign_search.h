@@ -8,12 +8,13 @@
 namespace redeliver::scenarios {
 
 struct Redesigned {
-    std::vector<Variation> changes;  ///< The changes that the prover accepted, the simplest first.
+    std::vector<Variation> changes;  ///< The changes to suggest, in order of preference.
     std::uint64_t tried = 0;
 };
 
-/// Tries the named repairs of the story's system. If a repair removes the violation but its proof
-/// finds another one, it is combined with the repairs for that one, up to three repairs in all.
+/// Tries the repairs (Redesign) that the story's system offers. If a repair removes the violation
+/// but its proof finds another one, it is combined with the repairs for that one, up to three
+/// repairs in all.
 Redesigned search_redesigns(Prover& prover, const Scenario& story, const Counterexample& violation,
                             Rejections& rejections);
 

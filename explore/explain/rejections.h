@@ -14,7 +14,7 @@ namespace redeliver::scenarios {
 
 /// Why a change is not offered. It has no settings, so no report can print a command for it.
 struct Rejection {
-    /// The check that the change failed. A later one is closer to a fix.
+    /// The check that rejected the change. The later the check, the closer the change is to a fix.
     enum class Stage : std::uint8_t {
         no_effect,      ///< The failing trial still does not keep its promise.
         healthy_work,   ///< Messages lose their work although nothing has gone wrong.
@@ -24,7 +24,7 @@ struct Rejection {
         half_done  ///< The promises hold, but a message keeps one effect and loses the next.
     };
     Stage stage = Stage::no_effect;
-    std::string reason;  ///< `no_run_lost still breaks in seed 7`
+    std::string reason;  ///< For example `no_run_lost still breaks in seed 7`.
     /// The injected fault, if the change was rejected under a single fault.
     std::optional<sim::Fault> fault = {};
     std::string change = {};  ///< `worker.claim=never`, or the sentence of a named repair.
@@ -34,7 +34,7 @@ struct Rejection {
 Rejection still_breaks(const std::string& promise);
 
 /// Compares the failing trial `before` and `after` a change. Returns nothing if the change keeps
-/// the promise there, and breaks no other that the story requires.
+/// the promise there, and newly breaks no other promise that the story expects to hold.
 std::optional<Rejection> failure_in(const TrialResult& after, const TrialResult& before,
                                     const Scenario& story, const std::string& promise);
 

@@ -87,12 +87,13 @@ bool belong_together(const Effect& kept, const Effect& lost, const Variation& ch
     const auto is_guarded = [&](const Effect& each) {
         return std::ranges::count(change.guards, each.place) > 0;
     };
-    // A guard is meant to skip later effects. For example, a cancelled order gets no parcel.
+    // In a guarded table, the change is meant to skip later effects. For example, a cancelled order
+    // gets no parcel.
     if (is_guarded(kept) || kept.place == lost.place) return false;
     // The change adds a branch that drops the message, and the author never planned for that.
     if (change.drops_messages) return true;
-    // The message takes a branch that the author wrote. Only an external call must not be left
-    // without its later effects.
+    // The message takes a branch that the story's author wrote. The loss then matters only if the
+    // kept effect is an external call.
     return kept.is_call && !is_guarded(lost);
 }
 

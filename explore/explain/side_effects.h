@@ -7,7 +7,8 @@
 
 namespace redeliver::scenarios {
 
-/// What a change does to healthy messages. Each member is a clause, or empty.
+/// What a change does to healthy messages (those that are not poison or flaky). Each member is a
+/// clause, or empty.
 struct SideEffects {
     std::string longer_wait;  ///< A message waits far longer for an effect.
     std::string half_done;    ///< A message keeps one effect and loses a later one.

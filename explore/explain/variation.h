@@ -58,31 +58,31 @@ struct FixCheck {
     std::optional<std::string> file = {};  ///< The repaired story, if it was saved.
     /// Why the command will not exit with 0, one sentence each.
     std::vector<std::string> remains = {};
-    /// The trials that were run, if a limit stopped the check before its end.
+    /// How many trials were run, if a limit stopped the check before its end.
     std::optional<std::uint64_t> stopped_after = {};
 };
 
-/// A change to the system with which the whole story keeps the promise that the case broke, and
-/// every other that it kept.
+/// A change to the system that may fix a broken promise, and the results of testing that change.
 struct Variation {
     enum class Origin : std::uint8_t {
-        repair,  ///< the repair that the story names
+        repair,  ///< the value from the story's `repaired_by`
         amount,  ///< another number or duration
         usual,   ///< the default value
         other    ///< another policy, or a Redesign
     };
     enum class Faults : std::uint8_t {
-        strike,  ///< every fault of the case fires again
-        miss     ///< some faults do not fire, because the change removes their step
+        strike,  ///< every fault that fired in the case fires again
+        miss     ///< some fault no longer fires, e.g. because the change removes its step
     };
     /// The whole change as one argument of `--set`: `worker.idle_threshold=41s`.
     std::string setting;
-    std::string was;  ///< The value in the story: `30s`.
+    std::string was;  ///< The old value, such as `30s`. May be empty for a Redesign.
     Origin origin = Origin::other;
     Faults faults = Faults::strike;
     /// Promises that the change newly breaks in the case, although the whole story gets no worse.
     std::vector<std::string> also_breaks = {};
-    /// For an amount: the nearest value found with which the promise still breaks, such as `40s`.
+    /// For a number or duration: the nearest value found with which the promise still breaks, such
+    /// as `40s`.
     std::optional<std::string> still_breaks = {};
     Price price = {};
     Proof proof = {};
@@ -92,7 +92,8 @@ struct Variation {
     std::size_t violations_left = 0;
 
     // The next members, up to `drops_messages`, describe a Redesign (a named repair) or a pair of
-    // settings. `only_retries_longer` is also set for an amount that survives only short outages.
+    // settings. `only_retries_longer` is also set for a number or duration that survives only short
+    // outages.
     std::string says = {};
     struct Edit {
         std::string path;

@@ -20,9 +20,9 @@ namespace {
 
 using properties::Holds;
 
-/// A changed number or duration must also pass this multiple of the seeds, with shifted times. It
-/// may be slightly too small, or pass by luck because a fault at a fixed time just misses its
-/// target.
+/// A changed number or duration must also pass this many times as many further seeds, usually with
+/// shifted times. The value may be slightly too small, or pass by luck because a fault at a fixed
+/// time just misses its target.
 constexpr std::uint64_t confirming_factor = 2;
 
 /// The budget should cover this many runs of all seeds: enough for the unchanged story, two numeric
@@ -41,7 +41,8 @@ constexpr Duration fault_sooner_or_later = std::chrono::seconds{2};
 /// Far from the low seeds that users and searches start with.
 constexpr std::uint64_t first_seed = 1'000'000'007;
 
-/// A change is rejected if it multiplies the longest wait by more than this.
+/// A change of one setting is rejected if it multiplies the longest wait by more than this. The
+/// story's own repair (`repaired_by`) is exempt.
 constexpr std::int64_t max_wait_factor = 3;
 
 void move_instants(Plan& plan, std::uint64_t seed) {
@@ -131,7 +132,7 @@ std::optional<Price> WholeStory::price_of(const std::string& setting, Change cha
             const Seeds own{1, std::min<std::uint64_t>(story_.seeds, seeds)};
             return run(changed, Until::one_is_worse, own) ? std::optional(price) : std::nullopt;
         }
-        // The story's author has accepted that the repair which it names may take longer, or
+        // The story's author has accepted that the repair in `repaired_by` may take longer, or
         // depend on when the messages arrive.
         const bool is_named = setting == repairing_setting(story_);
         if (is_much_slower(price) && !is_named) return reject(slower_text(price));

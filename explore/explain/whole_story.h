@@ -13,7 +13,7 @@
 namespace redeliver::scenarios {
 
 /// Tests a change on the whole story, because what fixes a shrunk case may not fix the story that
-/// it came from. The test uses fresh seeds, which played no part in choosing the change.
+/// it came from. The cost is measured on fresh seeds, which played no part in choosing the change.
 class WholeStory {
 public:
     /// `patience` is the size of `budget`. A story with long trials is checked on fewer seeds, so
@@ -26,9 +26,9 @@ public:
     enum class Change : std::uint8_t { value, two_values, redesign };
     /// Measures the cost of a change. Returns nothing if the budget ends or the change is rejected.
     /// A change is rejected if the promise still breaks, another promise newly breaks, more
-    /// messages are lost, or more are answered twice in violation of a promise. A single value,
-    /// except the story's own repair, is also rejected if the longest wait more than triples. A
-    /// number or duration is rejected if over 5 % fewer faults fire with it.
+    /// messages are lost, or more are answered twice in violation of a promise. A Change::value,
+    /// except the story's own repair, is also rejected if the longest wait more than triples. If
+    /// that value is a number or duration, it is rejected if over 5 % fewer faults fire with it.
     std::optional<Price> price_of(const std::string& setting, Change change = Change::value);
     /// The trial that has ruled out the last change, if one has.
     const std::optional<Counterexample>& counterexample() const { return counterexample_; }

@@ -8,19 +8,19 @@
 
 namespace redeliver::scenarios {
 
-/// The summed results of some attempts (trials) of an exploration. The order of adding does not
-/// matter.
+/// The summed results of some attempts (trials) of an exploration.
 struct AttemptCounts {
     Exploration counts;
     Behaviours behaviours;
 
     AttemptCounts(const Scenario& story, const Strategy& strategy);
 
-    /// `number` counts all attempts of the exploration from 1, and grows from call to call.
+    /// Adds the result of one attempt. `number` is its position in the exploration, from 1, and
+    /// must grow from call to call.
     void count(const Scenario& story, std::uint64_t number, const Attempt& attempt,
                const TrialResult& result, std::optional<std::uint64_t> base_behaviour);
-    /// Writes all counts to `entry`, or adds the entry's counts if it is being read. For a finding,
-    /// only the attempt number and the rank are stored.
+    /// Writes all counts to `entry`, or adds the entry's counts if it is being read. For a finding
+    /// (a trial that broke a promise), only the attempt number and the rank are stored.
     void pass(JournalEntry& entry);
     /// Moves the counts out, after adding the statistics on distinct behaviours.
     Exploration finish();

@@ -34,8 +34,9 @@ bool holds_and_reaches(const TrialResult& result, std::size_t promise, const std
     return window.empty() || (reached != result.reached.end() && reached->count > 0);
 }
 
-/// Checks that the story named in `repaired_by` really fixes the mistake. Under the same plan, the
-/// repaired system must keep the promise and still reach the first rare path of `reaches`.
+/// Checks that the story named in `repaired_by` really fixes the violation. Under the plan of at
+/// least one violating seed, the repaired system must keep the promise and still reach the first
+/// rare path of `reaches`.
 void check_repair(StoryResult& story, const Scenario& scenario, const SeedCounts& share) {
     if (!scenario.repaired_by) return;
     const auto twin = find_repair(*scenario.repaired_by);
@@ -265,7 +266,7 @@ StoryResult run_story(const Scenario& scenario, const CampaignOptions& options) 
     }
     if (story.seeds == options.seeds) {
         check_repair(story, scenario, share);
-    } else {  // The run was interrupted. Keep only the surprises that name a seed.
+    } else {  // Interrupted: keep only the unexpected results that name a seed.
         std::erase_if(story.surprises, [](const SurpriseReport& each) { return !each.seed; });
     }
     story.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();

@@ -23,8 +23,8 @@ struct Coverage {
     void pass(JournalEntry& entry);
 };
 
-/// The points that no trial has reached, apart from those in `expect.unreached`. If a branch never
-/// ran, its steps are not listed too.
+/// The coverage points that no trial has reached, apart from those in `expect.unreached`. If a
+/// branch never ran, its steps are not listed too.
 std::vector<CoveragePoint> unreached_points(const Scenario& story, const Coverage& coverage);
 /// Describes an unreached point, for example:
 /// `the handler reaper never ran: no step gives a row the status 'pendng'`

@@ -70,7 +70,8 @@ private:
     }
 
     bool uses_own_faults() const { return result_.scope.strikes == Scope::Strikes::of_story; }
-    /// Whether the story lists only `breaks` and all have broken, so no more trials are needed.
+    /// Whether the story lists promises only under `expect.breaks`, and all of them have broken. No
+    /// more trials are needed then.
     bool is_shown() const {
         return !story_.expect.breaks.empty() && to_hold(story_).empty() &&
                std::ranges::none_of(result_.promises, [](const ExploredPromise& promise) {

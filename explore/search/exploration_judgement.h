@@ -25,8 +25,8 @@ struct ExplorationJudgement {
     std::vector<Problem> problems = {};
     /// Remarks that do not affect the outcome.
     std::vector<std::string> notes = {};
-    /// The paths of unreached coverage points that make the outcome inconclusive. Points that an
-    /// evident mistake explains, such as a misspelt name, are left out.
+    /// The paths of unreached coverage points that make the outcome inconclusive. A point is left
+    /// out if an evident error in the story, such as a misspelt name, explains it.
     std::vector<std::string> unreached = {};
     /// Reaching some unreached point takes two faults in one trial.
     bool needs_two_faults = false;
@@ -36,8 +36,8 @@ struct ExplorationJudgement {
 /// ran is only a note and does not change the outcome.
 enum class FaultChoice : std::uint8_t { narrowed, all };
 
-/// Checks an exploration against its story. Every kind of fault must have changed the state at
-/// least `minimum_hits` times in every phase.
+/// Checks an exploration against its story. Every kind of random fault must have changed the state
+/// at least `minimum_hits` times in each of its phases, such as before a request is sent.
 ExplorationJudgement judge(const Scenario& story, const Exploration& result,
                            std::uint64_t minimum_hits, FaultChoice faults = FaultChoice::narrowed);
 

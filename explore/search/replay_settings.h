@@ -7,7 +7,8 @@
 
 namespace redeliver::scenarios {
 
-/// The `--set` arguments that make the story, run with the finding's seed, reproduce the finding.
+/// The `--set` arguments that reproduce a finding (a trial of a search) when you run the story with
+/// the finding's seed.
 std::vector<std::string> settings_to_replay(const Finding& finding, const Scenario& story,
                                             const Strategy& strategy);
 

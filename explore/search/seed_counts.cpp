@@ -72,7 +72,8 @@ public:
         });
     }
 
-    /// Returns the number of seeds so far. An incomplete block is never written to the journal.
+    /// Adds the counts of one block, and returns the number of seeds summed so far. An incomplete
+    /// block is never written to the journal.
     std::uint64_t add(std::uint64_t block, SeedCounts counts, bool is_whole) {
         const std::lock_guard lock(mutex_);
         if (journal_ == nullptr) {

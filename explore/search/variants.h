@@ -14,8 +14,8 @@ namespace redeliver::scenarios {
 /// The fault variants that a search tries by default. Variants that need a lease or a timer are
 /// left out if the system has none.
 std::vector<FaultVariant> variants_of(const Scenario& scenario);
-/// The fault variants that the system supports, whatever a story sets. Runs none of the system's
-/// simulated code.
+/// The fault variants that the system supports, whatever a story sets. Admin commands are included
+/// only if `survives_admin_commands()` is true. Runs none of the system's simulated code.
 std::vector<FaultVariant> variants_of(const SystemKind& system);
 
 /// The points of an operation at which a fault can be injected.

@@ -13,7 +13,7 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// A case with more messages has more steps than an explanation's budget has trials.
+/// A case with more messages than this keeps its faults: it has too many steps to try simpler ones.
 constexpr std::size_t most_messages = 4;
 constexpr std::size_t most_candidates = 400;
 
@@ -32,7 +32,7 @@ bool is_pinned(const Scenario& story, const sim::Fault& fault) {
     });
 }
 
-/// All faults at the steps of messages that are simpler than `limit`.
+/// The faults that are simpler than `limit`, at every step that is about a message.
 std::multimap<Plainness, sim::Fault> faults_under(Plainness limit, const Scenario& story,
                                                   const Recording& recording) {
     std::multimap<Plainness, sim::Fault> all;

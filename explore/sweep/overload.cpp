@@ -14,7 +14,7 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// Overloaded trials are still run up to this many messages in total.
+/// Trials of an overloaded system are still run if they have at most this many messages in total.
 constexpr std::uint64_t soon_tried = 1'000'000;
 
 /// The number of messages that a default sweep aims to simulate, over all its trials.

@@ -34,7 +34,8 @@ std::int64_t as_cost(const Measurement& measurement, Measure measure) {
     return reading.amount;
 }
 
-/// The values 10 % below and above: `270s` and `330s` for `5m`. None for words or numbers below 10.
+/// The values 10 % below and above: `270s` and `330s` for `5m`. Empty for a word, and for a number
+/// below 10.
 std::vector<std::string> values_beside(const std::string& value) {
     std::int64_t number = 0;
     const char* const end = value.data() + value.size();

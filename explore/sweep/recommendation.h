@@ -38,8 +38,8 @@ struct Recommendation {
     std::vector<Candidate> fit;
     /// If `fit` is empty: the combination that comes nearest to passing.
     std::optional<Candidate> nearest;
-    /// Whether `nearest` failed only under some kinds of single fault, and no candidate survives
-    /// more kinds. It is then recommended, and those faults are listed with it.
+    /// Whether `nearest` failed only under some kinds of single fault, and no other checked
+    /// candidate survives more kinds. It is then recommended, and those faults are listed with it.
     bool is_nearest_best = false;
     /// How many combinations meet all conditions in the sweep's result table.
     std::size_t promising = 0;

@@ -23,7 +23,7 @@ struct SingleFaults {
     /// The first promise that broke. If `broke` is 0, it broke in a trial without faults.
     std::optional<std::string> broken_promise = {};
     bool breaks_without_fault = false;
-    /// The first condition that was missed, and the trial that missed it.
+    /// The first `--want` condition that was not met, and how to replay that trial.
     std::string missed_condition = {};
     std::vector<std::string> replay_settings = {};
     std::uint64_t replay_seed = 1;

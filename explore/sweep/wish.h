@@ -9,7 +9,7 @@
 
 namespace redeliver::scenarios {
 
-/// A condition on one measure: `answered_twice=0`, `wait_p99<2m`, `worked_twice<1%`.
+/// A `--want` condition on one metric: `answered_twice=0`, `wait_p99<2m`, `worked_twice<1%`.
 struct Wish {
     Measure measure = Measure::lost;
     enum class Relation : std::uint8_t { equal, below, at_most } relation = Relation::equal;

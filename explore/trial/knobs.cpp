@@ -111,8 +111,8 @@ std::vector<std::string> safeguards_off(const Scenario& scenario) {
     for (const Knob& knob : knobs_of(scenario)) {
         const Setting* const setting = find_setting(scenario, knob.path);
         if (setting == nullptr || setting->role != Setting::Role::choice) continue;
-        // If a system lists every value of a setting as a mistake, it only wants to keep that
-        // setting, such as the broker, out of suggested fixes.
+        // If a system lists every value of a setting in `mistakes` (values never to suggest), it
+        // only wants to keep that setting, such as the broker, out of suggested fixes.
         const bool is_mistake = std::ranges::count(setting->mistakes, knob.value) > 0 &&
                                 setting->mistakes.size() != knob.words.size();
         if (is_mistake || setting->without == knob.value) off.push_back(knob.set_to(knob.value));

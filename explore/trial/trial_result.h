@@ -14,7 +14,8 @@
 #include "sim/schedule.h"
 #include "sim/scheduler.h"
 
-/// The result types of a trial, apart from the runner, so that reports need only this header.
+/// The result types of a trial. They have their own header so that reports need not include the
+/// runner.
 namespace redeliver::scenarios {
 
 /// The result of one trial.
@@ -37,7 +38,7 @@ struct TrialResult : Judged {
     std::vector<std::uint32_t> inert_faults;  ///< Positions in the plan of faults that never fired.
     /// Positions in the plan of faults that fired and changed the state.
     std::vector<std::uint32_t> effective_faults;
-    std::vector<std::uint32_t> step_hashes;  ///< As in Case. Needs Level::everything or above.
+    std::vector<std::uint32_t> step_hashes;  ///< See Case. Empty below Level::everything.
     std::vector<std::uint32_t> checkpoints;
     std::unique_ptr<Recording> recording;  ///< Null below Level::everything.
 
@@ -49,8 +50,8 @@ struct TrialResult : Judged {
 
 /// Where a replayed trial first differs from its recorded case.
 struct Divergence {
-    sim::StepNumber first = sim::no_step;  ///< The step, or the last step known to agree plus one.
-    bool is_exact = true;                  ///< False when only a checkpoint disagreed.
+    sim::StepNumber first = sim::no_step;  ///< The first step that is not known to match.
+    bool is_exact = true;                  ///< If false, the difference may come after `first`.
 };
 
 }  // namespace redeliver::scenarios

@@ -14,7 +14,8 @@ namespace {
 using model::HandlerLine;
 using Position = model::Recording::Position;
 
-/// The message's last position, at or before `step`, for which `fits` returns true. Null if none.
+/// The message's last position (a handler line that it reached), at or before `step`, for which
+/// `fits` returns true. Null if none.
 template <class Fits>
 const Position* last_position(const model::Recording& recording, sim::Subject message,
                               sim::StepNumber step, const Fits& fits) {

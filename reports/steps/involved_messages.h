@@ -21,13 +21,14 @@ struct InvolvedMessages {
     std::set<sim::Subject> all;
 };
 
-/// Only steps up to `horizon` count. `needed` are the messages that shrinking could not remove.
+/// Finds the messages that are involved in a violation. Only steps up to `horizon` count. `needed`
+/// are the messages that shrinking could not remove.
 InvolvedMessages involved_messages(const model::Recording& recording,
                                    const properties::Verdict& verdict, sim::StepNumber horizon,
                                    const std::set<sim::Subject>& needed);
 
-/// The polls (periodic queries) of a table that missed a row written by `message`, if no later poll
-/// found that row.
+/// The polls (periodic queries) of a table that found nothing although `message` had written a row
+/// there. They are left out if a later poll found that row.
 /// These polls should have led to the message's effect.
 std::vector<sim::StepNumber> polls_that_miss(const model::Recording& recording,
                                              sim::Subject message);

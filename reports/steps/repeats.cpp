@@ -53,7 +53,7 @@ Identity identity_of(const Recording& recording, const Step& step) {
     const model::StepContext context{recording, step};
     const model::Line line = context.line();
     const model::StepInfo& info = info_of(recording, step);
-    // Deliveries and starts of work are worded differently when repeated, so compare less of them.
+    // Deliveries and starts of work are worded differently when repeated, so ignore their details.
     const bool has_varying_words =
         info.meaning == model::Meaning::delivered || step.kind == model::WorkStarted::kind;
     Identity identity{
@@ -95,7 +95,7 @@ std::vector<ChainLink> fold(const Recording& recording, const std::set<StepNumbe
     return chain;
 }
 
-/// The write that determined what this step reads, or `no_step` if the step reads nothing.
+/// The write that determined what this step reads, or `no_step` if none is found.
 StepNumber write_behind(const Recording& recording, const Step& read) {
     const StepNumber execution = executed_at(recording, read).number;
     const auto own = recording.remarks.find(read.number);

@@ -44,8 +44,8 @@ const sim::Step* request_of(const scenarios::Recording& recording, const sim::St
 std::vector<const sim::Step*> decisions_behind(const scenarios::Recording& recording,
                                                const std::set<sim::StepNumber>& ancestry);
 
-/// The last two steps of decisions_behind whose setting is not at its default. If there are none,
-/// the last decision about a message, or else the last decision of all.
+/// Up to two steps of decisions_behind: the most recent ones whose setting is not at its default.
+/// If there are none, the last decision about a message, or else the last decision of all.
 std::vector<const sim::Step*> suspect_decisions(const scenarios::Recording& recording,
                                                 const std::set<sim::StepNumber>& ancestry);
 

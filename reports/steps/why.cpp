@@ -24,8 +24,9 @@ using sim::Step;
 using sim::StepNumber;
 using Access = Recording::Remark::Access;
 
-// Thresholds of StepInfo::weight. A step needs `lightest_of_message` to enter the chain, or
-// `lightest_of_no_message` if it is about no message. Reads rank as `weight_of_read`.
+// Thresholds of StepInfo::weight. A step with no other reason to be in the explanation needs
+// `lightest_of_message`, or `lightest_of_no_message` if it is about no message. Reads rank as
+// `weight_of_read`.
 constexpr std::uint32_t lightest_of_message = 50;
 constexpr std::uint32_t lightest_of_no_message = 78;
 constexpr std::uint32_t weight_of_read = 85;
@@ -156,8 +157,9 @@ private:
                 chosen_.insert(step->number);
     }
 
-    /// For a missing effect, which has no step of its own, requires the last delivery and the
-    /// chosen steps after it. Also adds the polls that should have found the message.
+    /// A missing effect has no step of its own, so show the last attempt at it: of the message's
+    /// steps already in the explanation, protect the last delivery and all later ones from
+    /// `shorten`. Also adds the polls that should have found the message.
     void add_last_attempt() {
         for (const Step* const step : steps_of_messages_ | std::views::reverse) {
             if (!is_main(*step) || !chosen_.contains(step->number)) continue;
@@ -251,7 +253,8 @@ private:
             }
     }
 
-    /// Adds the write behind each chosen read, and the outage behind each refused request.
+    /// For the main messages' steps that are already in the explanation, adds the write behind each
+    /// read, and the outage behind each refused request.
     void add_dependencies() {
         for (const StepNumber number : std::set(chosen_)) {
             const Step& step = *recording_.find(number);
@@ -280,7 +283,7 @@ private:
         }
     }
 
-    /// The step that ends the transaction of an uncommitted write, or the end of the chain.
+    /// The step that ends the transaction of an uncommitted write, or `horizon_ + 1` if none does.
     StepNumber end_of_transaction(const Step& write) const {
         for (const Step* const step : steps_of_messages_)
             if (const Recording::Remark& remark = remark_on(*step);
@@ -290,7 +293,8 @@ private:
         return horizon_ + 1;
     }
 
-    /// Whether `other` is only a write to another message's own row, or the reply to its user.
+    /// Whether `other` belongs to a different message than `step`, and only writes that message's
+    /// own row or records its acceptance.
     bool is_unrelated(const Step& step, const Step& other) const {
         const Recording::Remark& remark = remark_on(other);
         const bool is_own_row = remark.access == Access::committed_write &&
@@ -299,7 +303,8 @@ private:
                (is_own_row || recording_.acceptances.contains(other.number));
     }
 
-    /// Adds uncommitted writes and starts of work if another chosen step happens before they end.
+    /// Adds uncommitted writes and starts of work if a related step of the explanation happens
+    /// before they end.
     /// Also adds the start of work that takes long.
     void add_windows() {
         std::vector<StepNumber> starts;
@@ -358,9 +363,9 @@ private:
     std::vector<const Step*> steps_of_messages_;
 
     std::set<StepNumber> chosen_;
-    /// Chosen steps that stay when the chain is shortened.
+    /// The steps of `chosen_` that stay when the explanation is shortened.
     std::set<StepNumber> required_;
-    /// Required steps that are not folded into a repeat.
+    /// The steps of `required_` that get a line of their own, even if they repeat another step.
     std::set<StepNumber> kept_apart_;
 };
 

@@ -14,7 +14,8 @@ namespace redeliver::reports {
 inline constexpr std::size_t fewest_neighbours = 20;
 inline constexpr std::size_t most_neighbours = 60;
 
-/// The most steps that a trace keeps for all neighbours together. Further ones keep only results.
+/// The most steps that a trace keeps for all neighbours together. Neighbours beyond that limit keep
+/// their results, but no steps.
 inline constexpr std::size_t most_neighbour_steps = 6'000;
 
 /// Collects the neighbours of a trial for its trace. They are added one at a time, because all

@@ -34,8 +34,9 @@ std::string shrunk_from(const ExplainedCase& explained, const Look& look);
 std::string smallness(const ExplainedCase& explained);
 
 /// The output of `explain`: the size of the case, the steps to the violation, whether each fault is
-/// needed, the suggested changes, and, if verbose, the last chance to keep the promise. Under each
-/// line is the command that reproduces it. If the case has no file, the text says how to get one.
+/// needed, the suggested changes, and, if verbose, the last chance to keep the promise. Findings
+/// come with the commands that reproduce them. If the case has no file, the text says how to get
+/// one.
 std::string explanation_text(const ExplainedCase& explained, Verbosity verbosity, const Look& look);
 
 /// Like explanation_text, but without the heading and indented by `margin` columns. Commands are

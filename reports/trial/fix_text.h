@@ -27,13 +27,13 @@ std::string check_text(const scenarios::Variation& change, std::size_t margin, c
 
 /// A rejected change and the reason: `relay=delete; but sent_at_most_once then breaks in seed 7`.
 std::string rejection_text(const scenarios::Rejection& rejection);
-/// The line `no fix` with the number of changes, and its label in column `margin`.
+/// The line `no fix` with the text of `tried_text`, and its label in column `margin`.
 std::string no_fix_line(const scenarios::Explanation& explanation, std::size_t margin,
                         const Look& look);
 /// A line `rejected` for each change that came closest, with its label in column `margin`.
 std::string rejected_lines(const scenarios::Explanation& explanation, std::size_t margin,
                            const Look& look);
-/// `12 changes tried`, and whether the budget ran out.
+/// Summarizes the search for a fix, such as `12 changes tried`, and says if the budget ran out.
 std::string tried_text(const scenarios::Explanation& explanation);
 
 }  // namespace redeliver::reports

@@ -16,7 +16,8 @@ Json or_null(const std::optional<sim::Duration>& waited) {
     return waited ? Json(waited->count()) : Json();
 }
 
-/// Whether one wait is over 25 % longer than the other. Any change shifts waits by a little.
+/// Whether one wait is over 25 % longer than the other, or exactly one of them never ends. Smaller
+/// differences are noise, because almost any suggested fix shifts the timing a little.
 bool differ(const std::optional<sim::Duration>& one, const std::optional<sim::Duration>& other) {
     if (!one || !other) return one.has_value() != other.has_value();
     return 4 * std::max(*one, *other) > 5 * std::min(*one, *other);

@@ -36,8 +36,9 @@ std::string_view path_in(const scenarios::Variation& variation) {
     return std::string_view(variation.setting).substr(0, variation.setting.find('='));
 }
 
-/// The suggested value to mention as the cause. It must be the story's repair or a default, and all
-/// faults must still fire with it. Any other change may have little to do with the cause.
+/// The suggested value to mention as the cause. It must come from the story's `repaired_by` or be a
+/// default, and all faults must still fire with it. Any other change may have little to do with the
+/// cause.
 std::optional<scenarios::Variation> nearest(const scenarios::Explanation& explanation) {
     using scenarios::Variation;
     const std::vector<Variation> all = explanation.suggestions();
@@ -102,7 +103,7 @@ void name_fault(std::string& text, std::uint32_t fault, const sim::Fault& what, 
 }
 
 /// Adds to `text` where the fault fired. Needed for a crash or pause between two requests, because
-/// no interrupted request shows the place.
+/// the sentence then has no interrupted request to name.
 void name_place(std::string& text, const Trial& trial, const Step& step) {
     const Recording& recording = *trial.result.recording;
     const Step* const cause = find_step(recording, step.cause);

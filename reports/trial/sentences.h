@@ -35,7 +35,7 @@ std::vector<Sentence> sentences(const Trial& trial, const scenarios::PromiseVerd
 std::string sentence_lines(const std::vector<Sentence>& sentences, std::string_view label,
                            std::size_t column, const Look& look);
 
-/// A step as a sentence: `worker-2 claims run-6 from worker-1 after 30s (delivery 2).`
+/// The text of `step_sentence` for this step, with a full stop at the end.
 std::string sentence_of(const scenarios::Recording& recording, const sim::Step& step);
 
 }  // namespace redeliver::reports

@@ -192,7 +192,7 @@ std::string expected_verdict(const Trial& trial) {
         if (expected == Expected::breaks && verdict.holds == Holds::violated)
             on_purpose.emplace_back(name);
     }
-    // If the story exists to demonstrate a mistake, a loss or a duplicate, name that harm.
+    // If the story exists to demonstrate a design flaw, a loss or a duplicate, name that harm.
     const std::string harm = harm_shown(trial);
     if (!harm.empty() && (harm != unnamed_harm || trial.scenario.repaired_by || held == 0))
         return harm + ", as this story shows";
