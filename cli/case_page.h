@@ -6,7 +6,8 @@
 namespace redeliver::cli {
 
 /// Writes the trace and the page of a shrunk case into the folder of its file, and sets
-/// `explained.page`. The case before it was shrunk is `case.json` in that folder.
+/// `explained.page`. The unshrunk case must be `case.json` in that folder, because the page shows
+/// the command that replays it.
 void write_page(scenarios::TrialRunner& runner, explore::ExplainedCase& explained);
 
 }  // namespace redeliver::cli

@@ -7,9 +7,9 @@
 
 namespace redeliver::cli {
 
-/// Drafts the worker file from the compose files in `named` (--compose). If there are none and the
-/// options name no program to run, uses the compose file of the current folder. Returns whether it
-/// made a draft.
+/// Drafts the worker file (the saved options of `redeliver test`) from the compose files in `named`
+/// (--compose). If there are none and the options name no program to run, uses the compose file of
+/// the current folder. Returns whether it made a draft.
 ///
 /// Throws scenarios::BadInput or std::invalid_argument for an error in a --compose file. An error
 /// in the current folder's file only becomes a note, because the user did not ask for that file.

@@ -12,7 +12,8 @@ namespace {
 
 using Path = std::filesystem::path;
 
-/// Skips symlinks: they may point outside the output folder, where we must delete nothing.
+/// Lists a folder without its symlinks: they may point outside the output folder, where we must
+/// delete nothing.
 std::vector<Path> entries_without_links(const Path& folder) {
     std::vector<Path> paths;
     std::error_code ignored;

@@ -15,7 +15,7 @@ inline constexpr std::string_view examples_folder = "trials";
 
 /// Removes the data for `redeliver review`, the pages and logs of findings and trials, and the
 /// reports in the `operation-*` subfolders of a --flow test. Case files stay, because users replay
-/// them. Symlinks and the folders of shards stay too.
+/// them. The folders of shards stay too, and symlinks to folders are not followed.
 void remove_earlier_reports(const std::filesystem::path& folder);
 
 /// Removes the page, the logs and the changed files in the folder of a finding, and then the folder

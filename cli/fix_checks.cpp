@@ -40,8 +40,8 @@ std::string names_text(const std::vector<std::string>& names) {
     return setting_text(list);
 }
 
-/// Returns the settings that make the story require `promise`, or none if it already does. They
-/// also clear the expected rare paths and totals, which describe the behaviour before the fix.
+/// Returns the settings that make the story expect `promise` to hold, or none if it already does.
+/// They also clear the expected rare paths and totals, which describe the behaviour before the fix.
 std::vector<std::string> settings_to_require(const Scenario& story, const std::string& promise) {
     if (expected_of(story, promise) == scenarios::Expected::holds) return {};
     std::vector<std::string> holds = to_hold(story);
@@ -112,8 +112,8 @@ void run_exploration(const ExploreOptions& options, const Selected& story, FixCh
     if (is_stopped) check.stopped_after = result.tried;
     for (const auto& problem :
          judge(story.scenario, result, options.minimum_hits, fault_choice(options)).problems)
-        // If the check stopped early, report only violations of required promises. Other problems,
-        // such as an unreached path, might go away with more trials.
+        // If the check stopped early, report only the failures of promises that the story expects
+        // to hold. Other problems, such as an unreached path, might go away with more trials.
         if (!is_stopped ||
             (problem.outcome == scenarios::Conclusion::wrong &&
              expected_of(story.scenario, problem.promise) == scenarios::Expected::holds))
@@ -175,8 +175,8 @@ void add_fix_checks(explore::ExplainedCase& explained, const Selected& story,
             if (Interruption::has_come()) return;
             if (!fix.harm.empty()) continue;
             try {
-                // A redesign (a fix with `edits`) gets a check. A fix that only changes a
-                // value gets one if it is proven and the story requires the promise.
+                // A redesign (a fix with `edits`) gets a check. A fix that only changes a value
+                // gets one if it is proven and the story expects the promise to hold.
                 if (!fix.edits.empty() || (is_required && fix.is_fix()))
                     fix.check = check_of(fix, promise, story, options);
             } catch (const UsageError&) {  // The command would refuse the changed story.

@@ -51,8 +51,9 @@ std::optional<std::filesystem::path> repaired_story_path(
     const std::optional<std::filesystem::path>& folder, Format format, const Selected& story);
 
 /// Sets `check`, the command that verifies a fix, on the suggested fixes that need one. With
-/// `options.file`, saves the repaired story of each proven redesign. These replace the unedited
-/// ones that an earlier command saved.
+/// `options.file`, saves the repaired story of a proven fix that changes the design, and not just a
+/// value. These files replace the ones that an earlier command saved, unless the user has edited
+/// those.
 void add_fix_checks(explore::ExplainedCase& explained, const Selected& story,
                     const FixCheckOptions& options);
 

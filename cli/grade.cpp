@@ -72,7 +72,8 @@ std::vector<const Exercise*> exercises_to_grade(const GradeOptions& options) {
     return chosen;
 }
 
-/// A missing interpreter is not the student's mistake, and must not cost points.
+/// Throws UsageError if a submitted answer needs an interpreter that is not installed. That is not
+/// the student's mistake, and must not cost points.
 void require_interpreters(const Exercise& exercise, const std::vector<std::string>& folders) {
     for (const Answer& starter : starters_of(exercise)) {
         const auto has_it = [&](const std::string& folder) {

@@ -187,7 +187,7 @@ ExitCode course(const CourseOptions& options, Streams& streams) {
     reports::Course all = read_course(options.lessons);
     const std::filesystem::path folder(options.folder.value());
     try_folder(folder);
-    // Nothing is written before every lesson has passed, so an earlier site stays whole.
+    // Write no file until every lesson has passed, so that an earlier website stays intact.
     std::vector<std::pair<std::string, std::string>> files;
     const std::optional<std::string> playground = playground_page(options.playground, all);
     all.has_playground = playground.has_value();

@@ -21,7 +21,7 @@ struct LessonOptions {
 struct CourseOptions {
     std::optional<std::string> folder;
     std::optional<std::string> lessons;
-    /// Where to write the built-in lesson files, in place of the site.
+    /// Where to write the built-in lesson files, instead of building the course's website.
     std::optional<std::string> copy;
     /// The playground page that `./dev playground` built. It replaces the page embedded in a
     /// packaged build.

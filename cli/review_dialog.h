@@ -16,8 +16,8 @@ public:
     ReviewDialog(std::string file, std::istream& in, Streams& streams)
         : file_(std::move(file)), in_(in), streams_(streams) {}
 
-    /// This method and the two below return whether they changed the accept file. Nothing is asked
-    /// twice.
+    /// Asks whether each difference from the baseline in `summary.questions` is intended. This
+    /// method and the two below return whether they changed the --accept file.
     bool ask_questions(const tester::Summary& summary);
     /// If a trial's data differs from the baseline in only one place, such as a table, asks whether
     /// that place is best effort and need not be exact.

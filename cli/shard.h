@@ -52,7 +52,7 @@ private:
 void tell_of_journal(const JournalFile& file, Streams& streams);
 
 /// Marks the journal complete unless a signal has arrived, and prints the shard's status. `broken`
-/// lists the required promises that this shard has already seen violated.
+/// lists the promises that should hold, but that this shard has already seen violated.
 ExitCode finish_shard(JournalFile& file, std::uint64_t trials,
                       const std::vector<std::string>& broken, Streams& streams);
 

@@ -128,7 +128,8 @@ constexpr std::array<Shell, 3> all_shells = {
      {"zsh", "zsh/vendor-completions/_@NAME@", zsh_script},
      {"fish", "fish/vendor_completions.d/@NAME@.fish", fish_script}}};
 
-/// The name becomes part of function names, where no shell allows quoting.
+/// Replaces `@NAME@` in `pattern` with `name`. Throws UsageError for a name that would need
+/// quoting, because it becomes part of shell function names.
 std::string with_name(std::string_view pattern, const std::string& name) {
     const auto is_plain = [](unsigned char each) {
         return std::isalnum(each) != 0 || each == '-' || each == '_' || each == '.' || each == '+';

@@ -148,7 +148,8 @@ void StoryExploration::describe_original(explore::ExplainedCase& explained) {
     const scenarios::Case& original = explained.shrunk.best = explained.original;
     explained.result =
         runner_.run(original.scenario, original.plan, original.seed, scenarios::Level::everything);
-    // The budget: the original trial, one trial without each fault, and one without the schedule.
+    // The budget: the original trial, one trial without each fault, and one without its recorded
+    // scheduling choices.
     const scenarios::Patience patience{.trials = original.plan.faults.size() + 2};
     const scenarios::Explanation needs =
         scenarios::explain(runner_, original, explained.shrunk.breakage,

@@ -26,9 +26,9 @@ public:
     /// Runs the trials, or reads the results that shards have stored in `journal`.
     /// `earlier_seconds` is the time that the journal's trials took.
     const reports::Explored& search(scenarios::Journal* journal, double earlier_seconds = 0);
-    /// Call this once, after `search`. Explains up to `most` of the violated promises. With
-    /// `--out`, it also explains up to `most` of those that the story expects to break, writes a
-    /// case for each violated promise, and makes the links to their pages relative to
+    /// Call this once, after `search`. Explains up to `most` of the violated promises that the
+    /// story expects to hold or to break. With `--out`, each of these two groups has its own limit
+    /// of `most`, every violated promise gets a case file, and links to pages are relative to
     /// `page_folder`.
     void examine_violations(std::size_t most, const std::filesystem::path& page_folder);
 

@@ -17,8 +17,9 @@ struct SuiteFiles {
     std::vector<std::string> skipped;
 };
 
-/// Ignores hidden files and folders, `node_modules`, and the files that redeliver writes. Throws
-/// UsageError if the folder itself cannot be read.
+/// Ignores hidden files and folders, `node_modules` and redeliver's reports. In subfolders, it also
+/// omits the cases and repaired stories that redeliver saves. Throws UsageError if the folder
+/// itself cannot be read.
 SuiteFiles suite_files_in(const std::string& folder);
 
 }  // namespace redeliver::cli

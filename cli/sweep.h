@@ -26,7 +26,7 @@ struct SweepOptions {
     /// The kinds of fault that the recommended values need not survive (--without).
     std::vector<scenarios::FaultVariant> left_out;
     /// The number of seeds for each combination. By default, as many as fit into about a minute in
-    /// total.
+    /// total, but no more than the story has.
     std::optional<std::uint64_t> seeds;
     std::uint64_t first_seed = 1;
     std::uint32_t jobs = 1;

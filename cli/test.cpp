@@ -242,7 +242,8 @@ private:
         return without_passwords(streams_.typed, options_.setup);
     }
 
-    /// If the --accept file does not exist, creates it with every violation of this run.
+    /// If the --accept file does not exist, creates it with every violation of this run. Does
+    /// nothing if no single fault was tried.
     void write_accepted(const tester::CampaignResult& campaign) {
         if (std::filesystem::exists(*options_.accepted) || campaign.tried.empty()) return;
         const tester::KnownBreaches all = accepting_everything(campaign);

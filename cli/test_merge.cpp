@@ -99,7 +99,8 @@ std::vector<FoundShard> read_all_shards(const std::vector<fs::path>& files) {
     return shards;
 }
 
-/// Finds the files of the chosen findings or examples on this machine.
+/// Returns the findings or example trials that the merge has kept, with the paths that their files
+/// have on this machine.
 std::vector<ShardFinding> located(const std::vector<FoundShard>& shards,
                                   std::vector<reports::FindingReport> reports::StoredShard::*list,
                                   const std::vector<tester::MergedShards::Origin>& origins,

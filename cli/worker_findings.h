@@ -43,7 +43,8 @@ public:
 
     /// Writes the case, the page and the workers' logs, and says where they are.
     reports::FindingReport keep(const tester::Finding& finding, const tester::Result& result) const;
-    /// Writes a case and a page for each example, all in one folder.
+    /// Writes a case and a page for each example trial that the fault tables link to. They share
+    /// one folder.
     std::vector<reports::FindingReport> keep_examples(const std::vector<tester::Finding>& examples,
                                                       const tester::Result& result) const;
     /// Like keep() and keep_examples(), but for `merge`: these copy the files that a shard wrote.
@@ -54,7 +55,8 @@ public:
     std::string keep_reports(const reports::WorkerRun& run) const;
     /// The worker's command as a shell reads it.
     std::string worker_line() const;
-    /// Writes one file for each worker into a folder with this name, and returns their paths.
+    /// Writes one log file for each worker into a subfolder named after `name`, and returns their
+    /// paths.
     std::vector<std::string> keep_logs(const Logs& logs, const std::string& name) const;
 
 private:

@@ -29,7 +29,8 @@ using scenarios::Conclusion;
 using scenarios::Expected;
 using scenarios::Scenario;
 
-/// Seeds are text, because a JavaScript number has only 53 bits.
+/// Converts a TrialChoice to JSON. The seed is a string, because a JavaScript number has only 53
+/// bits.
 Json choice_json(const TrialChoice& choice) {
     return {{"seed", std::to_string(choice.seed)}, {"set", choice.settings}};
 }

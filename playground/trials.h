@@ -28,8 +28,8 @@ struct TrialChoice {
 };
 
 /// Returns, as JSON, the TrialChoice whose only fault is a crash `before` or `after` the step at
-/// `path`. The crash fires for the first message that reaches the step. Throws BadInput if none
-/// does.
+/// `path`. The crash fires for one message that reaches the step with seed 1. Throws BadInput if
+/// none does.
 reports::Json crash_trial(const scenarios::Scenario& story, const std::string& path,
                           std::string_view side);
 

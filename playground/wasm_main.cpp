@@ -26,7 +26,7 @@ extern "C" {
     return buffer().data();
 }
 
-/// Returns ASCII text that ends in a zero byte.
+/// Answers the request in the buffer. Returns JSON, as ASCII text that ends in a zero byte.
 [[clang::export_name("answer")]] const char* answer_request() {
     buffer() = redeliver::playground::answer(buffer(), [](std::uint64_t done, std::uint64_t total) {
         report_progress(static_cast<double>(done), static_cast<double>(total));

@@ -40,7 +40,8 @@ struct Exercise {
     std::vector<std::string> may_change = {};
     /// The values that all checks share. A check's own values override them.
     scenarios::json::Value grading = {};
-    /// What the starter already gets right. An answer that breaks it earns no points.
+    /// A requirement that the file handed out to students already meets. An answer that breaks it
+    /// earns no points.
     std::optional<Part> keeps = {};
     std::vector<Part> parts = {};
 
@@ -61,7 +62,8 @@ const std::vector<Exercise>& all_exercises();
 /// Null if there is no such exercise.
 const Exercise* find_exercise(std::string_view name);
 
-/// Returns the embedded source of a starter or a client library, such as `lab.py` or `client.mjs`.
+/// Returns the embedded source of a starter file for students or of a client library, such as
+/// `lab.py` or `client.mjs`.
 std::string_view code_file(std::string_view name);
 
 /// Copies the members of `changes` into `object`. Objects are merged, and other values replaced.

@@ -22,8 +22,9 @@ namespace {
 /// Grading starts at --seed times this number, far from the seeds that `run` tries by default.
 constexpr std::uint64_t seeds_for_a_class = 1'000'000;
 
-/// Returns the starter's story with the student's settings copied in. Only its name, description
-/// and system are kept, because the check supplies the workload, faults and promises.
+/// Returns the story that the exercise hands out, with the student's settings copied in. Only its
+/// name, description and system are kept, because the check supplies the workload, faults and
+/// promises.
 Value system_with(const Exercise& exercise, const Answer& answer) {
     const Value written = scenarios::json::parse(answer.text, answer.file);
     Value story = *exercise.story;

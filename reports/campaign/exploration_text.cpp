@@ -39,8 +39,8 @@ std::string breaches_text(const std::vector<ReplayableBreach>& breaches, const L
     return text.empty() ? text : text + "\n";
 }
 
-/// Returns a sentence saying that the story's own promises held, if the only required promises that
-/// broke are implicit ones that the system adds.
+/// Returns a sentence saying that the story's own promises held, if they did and an implicit
+/// promise broke. The system adds implicit promises to those that the story expects to hold.
 std::optional<std::string> own_promises_sentence(const Explored& explored) {
     std::vector<std::string_view> own;
     bool has_implied_broken = false;
@@ -113,7 +113,7 @@ std::string totals_text(const Explored& explored) {
                        explored.strategy, result.seconds, fingerprint_text(result.fingerprint));
 }
 
-/// A command is not wrapped, because it is to be copied.
+/// Formats a labelled command. It is not wrapped, so that it can be copied.
 std::string command_text(std::string_view label, const std::string& command, const Look& look) {
     return painted(Tone::strong, fmt::format("{:{}}", label, label_width), look) + command + "\n";
 }

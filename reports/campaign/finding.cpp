@@ -39,7 +39,8 @@ std::string expectation_of(const SurpriseReport& surprise) {
     return surprise.name;
 }
 
-/// Returns the sentences that explain how the trial violated the promise named in `surprise`.
+/// Returns the sentences that explain how the trial violated the promise named in `surprise`, which
+/// is a result that the story does not expect.
 std::vector<Sentence> reasons(const SurpriseReport& surprise, const Trial* trial) {
     if (trial == nullptr || trial->result.recording == nullptr) return {};
     const auto broken =

@@ -21,9 +21,9 @@ std::vector<std::string_view> broken_on_purpose(const scenarios::StoryResult& re
 std::vector<std::string> promise_notes(const scenarios::Scenario& story,
                                        const scenarios::StoryResult& result);
 
-/// Further notes: the story's checks, the defaults that it depends on, what broke without being
-/// required, how often poison was processed, why violations were excused, and how many faults
-/// fired.
+/// Further notes: the story's checks, the defaults that it depends on, the promises that broke
+/// although the story expects nothing of them, how often poison was processed, why violations were
+/// excused, and how many faults fired.
 std::vector<std::string> notes_of(const scenarios::Scenario& story,
                                   const scenarios::StoryResult& result,
                                   const std::optional<scenarios::Guards>& guards,

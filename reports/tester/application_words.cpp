@@ -126,7 +126,7 @@ std::vector<TableDifference> differences_of(const tester::Finding& finding) {
     std::vector<TableDifference> differences = finding.record.application->differences;
     using Kind = TableDifference::Kind;
     // Prefer the table that was being written when the fault fired, because the damage spreads from
-    // there. The two partitions below take priority over this order.
+    // there. The two stable_partition() calls below take priority over this order.
     std::ranges::stable_sort(differences, {}, [&](const TableDifference& each) {
         const auto writes_it = [&](const tester::Step& step) {
             return step.command.ends_with(" " + each.table);

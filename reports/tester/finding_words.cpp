@@ -19,7 +19,8 @@ using tester::Event;
 using tester::Promise;
 using tester::Record;
 
-/// ` after 2 hours`: how long redeliver waited before it said that nothing more will happen.
+/// Says how long redeliver waited before it concluded that nothing more would happen, such as
+/// ` after 2 hours`. Empty if it did not wait.
 std::string evidence_of(const Record& record) {
     using namespace std::chrono_literals;
     const std::string waited = tester::time_text(record.waited);
@@ -66,7 +67,7 @@ std::string_view pattern_of(const tester::PlannedFault& planned, const tester::F
         !tester::has_given_up_request(finding.record))
         return "the committed offset moves past it while {} is under way, and then its worker is "
                "killed";
-    // The second kill never fired, so describe the fault as a single kill.
+    // If the second kill never fired, describe the fault as a single kill.
     if (planned.fault == tester::Fault::killed_twice && finding.record.fault_positions.size() < 2)
         return first_row(tester::Fault::killed_before).sentence;
     for (const Event& event : finding.record.events)
@@ -76,7 +77,8 @@ std::string_view pattern_of(const tester::PlannedFault& planned, const tester::F
     return first_row(planned.injected()).sentence;
 }
 
-/// `, up to queue.declare`: how far a worker that has failed got in its recovery.
+/// Says how far a worker that stopped consuming got in its recovery, such as
+/// `, up to queue.declare`. Empty if that is not known.
 std::string last_break_of(const Record& record) {
     const std::string worker = !record.deaf.empty() ? record.deaf.front().name : "";
     const auto last = record.last_breaks.find(worker);

@@ -78,8 +78,8 @@ std::size_t count_covered(const std::vector<Tried>& tried) {
     return static_cast<std::size_t>(std::ranges::count_if(tried, &Tried::is_covered));
 }
 
-/// Formats `35 of 35 tried in 12 s`, and adds how many trials were covered by another, never fired
-/// or stayed undecided.
+/// Formats `35 of 35 tried in 12 s`, and adds how many trials were covered by an equivalent trial,
+/// never fired or stayed undecided.
 std::string how_many(const std::vector<Tried>& tried, std::size_t planned, double seconds) {
     std::string text =
         fmt::format("{} of {} tried in {}", tried.size(), planned, seconds_text(seconds));

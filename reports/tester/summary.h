@@ -25,7 +25,7 @@ struct RecordFacts {
     /// The numbers of steps and effects in the first baseline trial.
     std::size_t steps = 0;
     std::uint64_t effects = 0;
-    /// The longest time until a message took effect.
+    /// The longest time that a message needed to take effect in a trial with faults.
     std::optional<Delay> delay = {};
     /// What the baseline of an application does, and each of its changes.
     std::string baseline = {};
@@ -63,7 +63,8 @@ std::string labelled(std::string_view label, const std::string& text, const Look
 
 std::string baseline_line(const tester::Record& first, const tester::Summary& words,
                           bool is_verbose, const Look& look);
-/// Lists the steps that only trials with a single message have. Empty if there are none.
+/// Lists the steps that name no message, and so are tested in trials with a single message. Empty
+/// if there are none.
 std::string inferred_line(const tester::Baseline& baseline, const Look& look);
 
 /// The tables of faults, what was not tested, the notes, the findings and the result.
@@ -72,8 +73,8 @@ std::string summary(const tester::CampaignResult& result, const CampaignWords& w
 
 std::string question_lines(const tester::Question& question, const Look& look);
 
-/// Why the run passed, or why it is incomplete. Empty if the run has a confirmed finding and did
-/// not stop early.
+/// Why the run passed, or why it is inconclusive or incomplete. Empty if the run has a confirmed
+/// finding and did not stop early.
 std::string result_text(const tester::CampaignResult& result, const CampaignWords& words);
 
 /// The lines of a failed worker's output that name the cause.

@@ -258,7 +258,8 @@ std::string grid_cell_html(const WorkerRun& run, const FaultGrid& grid, const Ta
                        verdict.text, links);
 }
 
-/// Steps are rows, because their names are long and a library has dozens of them.
+/// Formats a table of faults and steps as HTML. Steps are rows, because their names are long and a
+/// library has dozens of them.
 std::string grid_html(const WorkerRun& run, const FaultGrid& grid) {
     std::string html = fmt::format(
         "<h2>{}</h2>\n<div class=\"wide_table\" tabindex=\"0\"><table class=\"plain grid\">\n"
@@ -282,7 +283,8 @@ std::string items_html(const std::vector<std::string>& texts) {
     return html + "</ul>\n";
 }
 
-/// GitHub wants a path from the root of the repository, and the test may run in a folder below it.
+/// Makes `file` relative to the root of its git repository, if it is in one. GitHub annotations
+/// need such a path, and `redeliver test` may run in a subfolder.
 std::string path_in_repository(const std::string& file) {
     namespace fs = std::filesystem;
     std::error_code error;
