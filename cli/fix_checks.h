@@ -50,10 +50,10 @@ struct FixCheckOptions {
 std::optional<std::filesystem::path> repaired_story_path(
     const std::optional<std::filesystem::path>& folder, Format format, const Selected& story);
 
-/// Sets `check`, the command that verifies a fix, on the suggested fixes that need one. With
-/// `options.file`, saves the repaired story of a proven fix that changes the design, and not just a
-/// value. These files replace the ones that an earlier command saved, unless the user has edited
-/// those.
+/// Sets `check`, the command that verifies a fix, on harmless suggestions: on redesigns, and on
+/// proven changes of a value if the story expects the promise to hold. With `options.file`, also
+/// saves each proven redesign as a story file, unless the input is a saved case. Those story files
+/// replace an earlier command's, unless the user has edited them.
 void add_fix_checks(explore::ExplainedCase& explained, const Selected& story,
                     const FixCheckOptions& options);
 

@@ -21,7 +21,8 @@ struct ChatApp : redeliver::System {
     static constexpr int most_deliveries = 3;
     static constexpr auto idle_threshold = 30s;
 
-    /// `run` and `explore` require these promises, and only report the others. Add a new one here.
+    /// The constructor defines the promises. `run` and `explore` require those that are named here,
+    /// and only report the others.
     static constexpr auto default_promises = std::to_array<std::string_view>(
         {"replies_none_lost", "replies_at_most_once", "poison_is_isolated"});
 
@@ -53,6 +54,7 @@ struct ChatApp : redeliver::System {
                         });
         // 4. A conversation's replies keep their order. A group of workers breaks this.
         in_order("replies");
+        // For a promise about single steps, call `record(event)` there, and check it in `at_every`.
     }
 
     /// After a crash, `next_arrival` returns the same message again, as a user would retry it.

@@ -13,7 +13,8 @@ namespace {
 /// A random number from `least` to `most`, which RapidCheck shrinks towards `least`.
 std::string any(int least, int most) { return std::to_string(*rc::gen::inRange(least, most + 1)); }
 
-/// Runs one trial of this load, in which the gateway and the workers crash at random steps.
+/// Runs one trial of this load, in which the gateway and the workers crash at random steps. The
+/// fault `crash_worker` can hit any of these processes.
 redeliver::TrialVerdicts run(const std::string& workload, int most_crashes = 5) {
     const auto seed = *rc::gen::inRange<std::uint64_t>(1, 1'000'000);
     const std::string crashes = any(0, most_crashes);

@@ -95,8 +95,9 @@ std::string absent_text(const Scenario& scenario) {
     return fmt::format("; there is no {}", fmt::join(scenario.faults.absent, ", no "));
 }
 
-/// Reports each pinned fault that fired in no seed, but would fire in a longer fault window. Other
-/// unfired faults are fine: they may target a step that only the story in `repaired_by` takes.
+/// Reports each pinned fault (one placed at a fixed step or time) that fired in no seed, but would
+/// fire with a later `faults.until`. Other faults that never fire are fine: they may wait for a
+/// step that only the repaired version of this story has.
 void check_pinned(StoryResult& story, const Scenario& scenario, const SeedCounts& share) {
     if (std::ranges::count(share.pinned_struck, 0u) == 0) return;
     Scenario longer = scenario;

@@ -148,7 +148,8 @@ void SeedCounts::count(const Scenario& scenario, const DrawnPlan& drawn, const T
             ++pinned_struck.at(fault);
     }
     fingerprint += sim::mix(seed, result.fingerprint);
-    // Only `explore` reports when a behaviour first appeared.
+    // The trial's number is 0, because only `explore` reports which trial first showed a behaviour,
+    // which is a distinct sequence of steps.
     behaviours.add(result.behaviour, 0);
     for (std::size_t index = 0; index < promises.size(); ++index) {
         const properties::Verdict& verdict = result.verdicts[index].verdict;

@@ -91,7 +91,8 @@ private:
         std::map<std::uint32_t, std::vector<Update>> updates = {};
         std::set<MessageId> undoing = {};
         std::map<MessageId, KeyedRow> seen = {};
-        /// The counts last reported to the PromiseBook for each message, indexed by Count.
+        /// For each message, the numbers of its effects (rows or calls) that were last reported to
+        /// the PromiseBook: one for each value of `Count`.
         std::map<MessageId, std::array<int, 3>> counted = {};
     };
 

@@ -102,8 +102,8 @@ private:
     std::uint64_t last_identity_ = 0;
     std::string library_;
     std::vector<Place> places_;
-    /// The messages of this trial that were published to an exchange and routed to no queue.
-    /// Messages that a temporary queue would once have received are left out.
+    /// The messages of this trial that an exchange routed to no queue. A message is left out if it
+    /// matches a binding that a temporary queue had earlier.
     std::vector<OutgoingMessage> unrouted_;
 };
 

@@ -104,8 +104,8 @@ void Producer::end_transaction(const Received& half, TransactionState state) {
         mq.record_events(caller.node);
         return Reply{};
     };
-    // The request is one-way, so its result is ignored. Waiting for it lets the simulated
-    // connection recover from a lost request, as TCP would.
+    // The request is one-way, so its result is ignored, and it is never resent. Wait anyway: a lost
+    // request blocks the simulated connection until the client times out and closes it.
     broker_.call(connection_, "EndTransaction", half.message, {execute});
 }
 
