@@ -9,7 +9,7 @@ namespace redeliver::sim {
 
 /// What an event in the agenda (the queue of future events) does. The comments say what its `index`
 /// and `extra` hold.
-enum class EventKind : std::uint32_t {
+enum class EventKind : std::uint8_t {
     // `index` is a process, and `extra` the number of the wait that the event ends.
     wake,
     deadline,

@@ -20,9 +20,9 @@ FaultTable::Armed FaultResolver::resolve(const Fault& fault, std::uint32_t numbe
     FaultTable::Armed armed{.number = number, .what = fault.what};
     resolve_time(fault, armed);
     resolve_targets(fault, armed);
-    if (const auto* const drift = std::get_if<ClockDrift>(&fault.what))
-        if (drift->gains > max_drift || drift->gains < -max_drift)
-            throw PlanError(number, "a clock gains or loses half a second a second at most");
+    const auto* const drift = std::get_if<ClockDrift>(&fault.what);
+    if (drift != nullptr && (drift->gains > max_drift || drift->gains < -max_drift))
+        throw PlanError(number, "a clock gains or loses half a second a second at most");
     if (armed.selector != 0 || applies_to(fault.what, armed.target)) return armed;
     const auto* const order = std::get_if<Order>(&fault.what);
     if (order == nullptr) throw PlanError(number, "a failover names the server that fails over");

@@ -15,7 +15,6 @@ target_link_libraries(four-promises PRIVATE redeliver::own)
 add_executable(four-promises_test chat_test.cpp)
 target_link_libraries(four-promises_test PRIVATE redeliver::own GTest::gtest_main rapidcheck rapidcheck_gtest)
 # A failing property prints a command of this program.
-target_compile_definitions(four-promises_test PRIVATE CHAT_PROGRAM="$<TARGET_FILE:four-promises>")
 add_dependencies(four-promises_test four-promises)
 
 if(PROJECT_IS_TOP_LEVEL)

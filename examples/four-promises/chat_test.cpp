@@ -6,12 +6,18 @@
 #include <rapidcheck/gtest.h>
 
 #include <cstdint>
+#include <filesystem>
 #include <string>
 
 namespace {
 
 /// A random number from `least` to `most`, which RapidCheck shrinks towards `least`.
 std::string any(int least, int most) { return std::to_string(*rc::gen::inRange(least, most + 1)); }
+
+/// The program of main.cpp, which is built beside this test.
+std::string program() {
+    return std::filesystem::read_symlink("/proc/self/exe").replace_filename("four-promises");
+}
 
 /// Runs one trial of this load, in which the gateway and the workers crash at random steps. The
 /// fault `crash_worker` can hit any of these processes.
@@ -24,7 +30,7 @@ redeliver::TrialVerdicts run(const std::string& workload, int most_crashes = 5) 
             .set(R"(faults.random={"crash_worker":[)" + crashes + "," + crashes + "]}")
             .run_seed(seed);
     // RapidCheck prints this only for a failure.
-    RC_LOG() << trial.report(CHAT_PROGRAM);
+    RC_LOG() << trial.report(program());
     return trial;
 }
 

@@ -12,7 +12,7 @@
 #include "examples/four-promises/chat.h"
 #include "tests/source_root.h"
 // CMakeLists.txt writes this file.
-#include "variants.h"
+#include "four_promises_variants.h"
 
 namespace redeliver {
 namespace safeguards_test {
@@ -94,7 +94,8 @@ TEST(Safeguards, OnlyAGroupBreaksTheOrder) {
 }
 
 std::string output_of(const std::string& command) {
-    // NOLINTNEXTLINE(cert-env33-c): the test is that a shell can run the printed command.
+    // NOLINTNEXTLINE(bugprone-command-processor): the test is that a shell can run the printed
+    // command.
     std::FILE* const pipe = ::popen(command.c_str(), "r");
     std::string text;
     for (int each = 0; pipe != nullptr && (each = std::fgetc(pipe)) != EOF;)
