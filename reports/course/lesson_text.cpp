@@ -37,8 +37,7 @@ public:
 
     std::string predict(const MarkedCode& code) const {
         const explore::Lesson::Predict& predict = lesson_.predict;
-        std::string text =
-            heading(1, "predict") + prose(predict.setup) + (code.lines.empty() ? "" : "\n");
+        std::string text = heading(1, "predict") + prose(predict.setup);
         text += listing(code) + "\n" + prose(predict.question);
         for (std::size_t i = 0; i < predict.answers.size(); ++i) {
             const std::string label = fmt::format("  {}.", i + 1);
