@@ -94,8 +94,8 @@ TEST(Safeguards, OnlyAGroupBreaksTheOrder) {
 }
 
 std::string output_of(const std::string& command) {
-    // NOLINTNEXTLINE(bugprone-command-processor): the test is that a shell can run the printed
-    // command.
+    // The printed command is meant for a shell, so a shell has to run it.
+    // NOLINTNEXTLINE(bugprone-command-processor)
     std::FILE* const pipe = ::popen(command.c_str(), "r");
     std::string text;
     for (int each = 0; pipe != nullptr && (each = std::fgetc(pipe)) != EOF;)
