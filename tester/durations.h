@@ -336,6 +336,8 @@ inline constexpr Milliseconds least_polled_delay = 90s;
 /// limit stays below the usual socket timeouts.
 inline constexpr Milliseconds backlog_quiet = 100ms;
 inline constexpr Milliseconds longest_backlog = 3s;
+/// The longest run of a flow or a --prepare command, on the services' clock.
+inline constexpr std::chrono::minutes script_timeout = 5min;
 /// Migrations can take minutes.
 inline constexpr std::chrono::seconds set_up_timeout = 15min;
 

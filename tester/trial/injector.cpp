@@ -417,7 +417,9 @@ void Injector::end_all() {
         trial_.has_marked_workers |= worker.is_spare && worker.child && worker.style.has_groups &&
                                      !worker.is_request &&
                                      !(trial_.record.application && trial_.pool.has_clock());
-        if (worker.is_spare) trial_.pool.stop(worker);
+        // A flow or a --prepare command may last for several trials, so its runner stops it.
+        const bool is_script = worker.is_request && worker.service == prepare_name;
+        if (worker.is_spare && !is_script) trial_.pool.stop(worker);
         if (!worker.child) continue;
         if (std::exchange(worker.resumed_at, std::nullopt)) worker.child->signal(SIGCONT);
         // A connection that an outage has closed fails only when the worker uses it again.

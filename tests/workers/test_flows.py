@@ -47,6 +47,21 @@ class Essentials(WithReview):
         output = self.gives(0, [], *api(), *put, *only("requests-overlap"), "--json")
         self.assertIn("PUT /orders/{id}/paid with a new key during", output)
 
+    def test_flow_that_waits_is_run_to_its_end(self):
+        late = flow("", "/paid")[1].replace(
+            f"{POST}/orders/{{key}}/paid", f"sleep 100 && {POST}/orders/{{key}}/paid"
+        )
+        output = self.gives(0, [], *api(), "--flow", late, *only("killed-before"), "--json")
+        self.assertEqual(outcomes(output), {OPEN: "passed", PAY: "passed"})
+        for wait, options in ((100, ()), (3, ("--real-time",))):
+            failing = f"{flow('')[1]}; sleep {wait}; exit 3"
+            self.gives(64, ["failed without any fault: exit code 3"], *api(), *options, "--flow", failing)
+
+    def test_script_that_never_ends_is_refused(self):
+        texts = ["it has not ended after 5 minutes"]
+        self.gives(64, texts, *api(), "--flow", f"{flow('')[1]}; sleep 400")
+        self.gives(64, texts, *api(), "--prepare", "sleep 400", "--request", f"{POST}/login")
+
     def test_flows_that_cannot_be_tested(self):
         self.gives(64, ["'pay' failed", "POST /x, got HTTP 401"], *api(), "--flow", f"pay: {POST}/x")
         self.gives(64, ["writes nothing"], *api(), "--flow", f"{POST}/ping")

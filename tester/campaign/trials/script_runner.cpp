@@ -98,11 +98,19 @@ ScriptRunner::Prepared ScriptRunner::run_script(const std::string& script, std::
     command.is_ready = true;
     prepared.log = command.log;
     Record& record = prepared.record;
-    for (int i = 0;
-         i < most_prepare_rounds && command.child && record.ended.empty() && record.why.empty();
-         ++i)
+    // A round in real time is much shorter than one that skips time, so rounds are not counted.
+    std::chrono::microseconds elapsed{0};
+    while (command.child && elapsed <= timing::script_timeout && record.ended.empty() &&
+           record.why.empty()) {
         record = run_round(prepared.writes);
-    if (command.child) prepared.failure() = "it never ends";
+        elapsed += record.lasted + record.skipped;
+    }
+    if (command.child)
+        prepared.failure() =
+            record.why.empty()
+                ? fmt::format("it has not ended after {} minutes, which is the limit",
+                              timing::script_timeout.count())
+                : record.why;
     if (!record.ended.empty()) prepared.failure() = record.ended.front().name + " exits";
     job_.pool.stop(command);
     return prepared;
