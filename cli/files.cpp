@@ -105,7 +105,7 @@ std::string read_file(const std::string& path) {
 }
 
 void write_file(const std::filesystem::path& path, std::string_view text, Readers readers) {
-    make_folder(path.parent_path());
+    if (path.has_parent_path()) make_folder(path.parent_path());
     std::string name = path.string() + ".XXXXXX";
     Descriptor file(::mkostemp(name.data(), O_CLOEXEC));
     if (!file.is_open()) throw OutputError("cannot write " + path.string(), errno);

@@ -13,16 +13,17 @@ import sys
 import tempfile
 import time
 import unittest
+from pathlib import Path
 
-REDELIVER = sys.argv.pop(1)
+REDELIVER = str(Path(sys.argv.pop(1)).resolve())
 TLS_HELLO = b"\x16\x03\x01\x00\x20" + bytes(32)
 
 
 class ServeTest(unittest.TestCase):
-    def serve(self, broker, *options):
+    def serve(self, broker, *options, folder=None):
         command = [REDELIVER, "serve", broker, "--port", "0", *options]
         pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
-        self.server = self.enterContext(subprocess.Popen(command, **pipes))
+        self.server = self.enterContext(subprocess.Popen(command, cwd=folder, **pipes))
         self.addCleanup(self.server.kill)
         start, port = self.server.stdout.readline().rsplit(":", 1)
         self.assertEqual(start, f"redeliver serve: {broker} on 127.0.0.1")
@@ -82,8 +83,9 @@ class ServeTest(unittest.TestCase):
         self.assertRegex(line, r"^redeliver serve: the client at 127\.0\.0\.1:\d+ .*TLS")
 
     def test_tls_and_plain_clients_share_the_port(self):
-        ca_file = self.enterContext(tempfile.TemporaryDirectory()) + "/ca.pem"
-        self.serve("sqs", "--queue", "orders", "--tls", ca_file)
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        ca_file = folder + "/ca.pem"
+        self.serve("sqs", "--queue", "orders", "--tls", "ca.pem", folder=folder)
         self.start_call("SendMessage", MessageBody="x" * 200_000)()
         trust = ssl.create_default_context(cafile=ca_file)
         trust.verify_flags |= ssl.VERIFY_X509_STRICT
