@@ -250,6 +250,12 @@ void EffectCounter::list_unchecked(const Tallies& tallies) {
     if (!others.empty())
         unchecked_.push_back(fmt::format("effects in {} (use --effects-in '{}' in a second run)",
                                          joined(others), others.front().name));
+    for (const EffectPlace& place : chosen_)
+        if (tallies.at(place).has_several_amounts)
+            unchecked_.push_back(
+                fmt::format("whether only some of a message's increments of '{}' are repeated or "
+                            "lost (test an application with --service)",
+                            place.name));
     for (const std::string& name : calls_without_key())
         if (name != setup_.effects_in)
             unchecked_.push_back(

@@ -94,7 +94,10 @@ void PlaceCounter::count(const std::vector<model::Place>& places,
         const bool is_value = place.kind == model::Place::Kind::value;
         const auto times_in_counter = [&](const model::Item& item) {
             const auto repeats = increments ? increments->repeats(place, item) : std::nullopt;
-            if (repeats) tallies[name].counts_increments = true;
+            if (repeats) {
+                tallies[name].counts_increments = true;
+                tallies[name].has_several_amounts |= increments->has_several_amounts(place, item);
+            }
             return repeats.value_or(counted(is_value ? item.text : item.value));
         };
         if (!owners.empty() && place.kind != model::Place::Kind::calls) {

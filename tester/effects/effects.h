@@ -23,6 +23,8 @@ struct Tally {
     bool expires = false;
     /// Its effects are numbers of increments, and not the values of counters.
     bool counts_increments = false;
+    /// One of its counters has got increments by different amounts, which count as one effect.
+    bool has_several_amounts = false;
 };
 
 /// Counts the lines that mention each key.

@@ -43,10 +43,19 @@ bool Increments::has_counted_by_hand() const {
     });
 }
 
+Increments::Counter Increments::counter_of(const model::Place& place, const model::Item& item) {
+    return {place.database, place.name, place.kind == model::Place::Kind::map ? item.text : ""};
+}
+
+bool Increments::has_several_amounts(const model::Place& place, const model::Item& item) const {
+    const auto found = amounts_.find(counter_of(place, item));
+    return found != amounts_.end() && found->second.size() > 1;
+}
+
 std::optional<std::uint32_t> Increments::repeats(const model::Place& place,
                                                  const model::Item& item) const {
     const bool is_field = place.kind == model::Place::Kind::map;
-    const auto found = amounts_.find({place.database, place.name, is_field ? item.text : ""});
+    const auto found = amounts_.find(counter_of(place, item));
     if (found == amounts_.end()) return {};
     const double value = std::strtod((is_field ? item.value : item.text).c_str(), nullptr);
     // One effect may consist of several amounts, such as a price and its tax.

@@ -30,6 +30,9 @@ public:
     /// How often the same increments were made to this string or field of a hash. Nothing if
     /// increments do not explain its value.
     std::optional<std::uint32_t> repeats(const model::Place& place, const model::Item& item) const;
+    /// Whether the counter was incremented by different amounts. `repeats` then misses a retry that
+    /// repeats only some of them.
+    bool has_several_amounts(const model::Place& place, const model::Item& item) const;
     /// One of the keys that were incremented.
     std::optional<std::string> first_key() const {
         if (amounts_.empty()) return {};
@@ -42,6 +45,8 @@ public:
 private:
     /// The database, the key and the field.
     using Counter = std::tuple<std::uint32_t, std::string, std::string>;
+    static Counter counter_of(const model::Place& place, const model::Item& item);
+
     /// How often each amount was added.
     std::map<Counter, std::map<double, std::uint32_t>> amounts_;
     /// The values that were set.

@@ -161,6 +161,12 @@ def later(_, *job):
         channel.basic_publish("", "jobs", "/".join(job), pika.BasicProperties(delivery_mode=2))
 
 
+def delayed(_, seconds, *job):
+    """POST /delayed/SECONDS/HANDLER/KEY runs the handler later, in a thread of the API."""
+    cache().incr("requests")
+    threading.Timer(float(seconds), handle, ["/".join(job)]).start()
+
+
 def handle(path):
     name, *arguments = path.split("/")
     with connect() as db:

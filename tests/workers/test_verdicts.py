@@ -154,6 +154,9 @@ class NoUntruePass(InAFolder):
             options = ("--messages", "2", "--first", *KILLED_BEFORE)
             output = self.expect_of(self.start(*options, *stream_worker("increments", amounts)), 1, "TWICE")
             self.assertNotIn("without any fault", output)
+            self.assertEqual(
+                "only some of a message's increments" in " ".join(output.split()), "," in amounts
+            )
 
     def test_key_across_two_lines_of_a_mail(self):
         self.expect(1, "TWICE", "--smtp", *ONE, *KILLED_BEFORE, *stream_worker("sends_wrapped_mail"))

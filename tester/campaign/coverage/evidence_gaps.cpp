@@ -44,18 +44,30 @@ std::set<std::string> uncompared_files(const ApplicationFacts& facts, const Setu
 
 void list_overlaps(const Evidence& evidence, const Setup& setup, GapList& gaps) {
     std::map<std::string, bool> is_reached;
+    std::map<std::string, bool> is_job_reached;
     for (const Observation& trial : evidence.trials()) {
         if (!trial.plan.has(Fault::requests_overlap) || !trial.record.was_struck ||
             trial.is_undecided())
             continue;
         const Step& held = trial.plan.fault.value().at;
-        is_reached[held.service] |= reach_of_rival(trial.record, held) != Reach::none;
+        const Reach reach = reach_of_rival(trial.record, held);
+        is_reached[held.service] |= reach != Reach::none;
+        // The second request may reach a service long before its job starts there.
+        if (const auto traits = trial.record.traits.find(held);
+            traits != trial.record.traits.end() && traits->second.is_job)
+            is_job_reached[held.service] |= reach == Reach::step;
     }
     std::set<std::string> alone;
     for (const auto& [service, is_met] : is_reached)
         if (!is_met) alone.insert(service);
     gaps.list(Gap::Kind::faults, GapWeight::listed, alone,
               "races in services that the second request never reached while the first was held");
+    std::set<std::string> with_lone_jobs;
+    for (const auto& [service, is_met] : is_job_reached)
+        if (!is_met && !alone.contains(service)) with_lone_jobs.insert(service);
+    gaps.list(Gap::Kind::faults, GapWeight::listed, with_lone_jobs,
+              "races between jobs, because the second job never came to the step at which the "
+              "first was held");
     if (setup.has_flows()) return;
     if (!is_reached.empty() && !(setup.compares_data() && setup.has_keyed_request()))
         gaps.add(Gap::Kind::faults, GapWeight::listed,

@@ -88,7 +88,7 @@ std::vector<Gap> survey_gaps(const Result& whole, CampaignResult& campaign) {
     gaps.list(Kind::inputs, Weight::listed, survey.read_only,
               "requests that write nothing that is compared");
     gaps.list(Kind::inputs, Weight::listed, survey.repeats,
-              "requests that change the same data as an earlier one");
+              "requests that look like an earlier one");
     gaps.list(Kind::faults, Weight::listed, not_retried,
               "retries of requests without a key (use --with request-retried)");
     gaps.list(Kind::faults, Weight::listed, alone,
