@@ -250,8 +250,8 @@ void EffectCounter::list_unchecked(const Tallies& tallies) {
     if (!others.empty())
         unchecked_.push_back(fmt::format("effects in {} (use --effects-in '{}' in a second run)",
                                          joined(others), others.front().name));
-    for (const EffectPlace& place : chosen_)
-        if (tallies.at(place).has_several_amounts)
+    for (const auto& [place, tally] : tallies)
+        if (tally.has_several_amounts && std::ranges::count(chosen_, place) > 0)
             unchecked_.push_back(
                 fmt::format("whether only some of a message's increments of '{}' are repeated or "
                             "lost (test an application with --service)",
