@@ -162,8 +162,12 @@ TEST(ScriptRunner, WaitsInLaterTrialsOnlyUntilTheScriptsJobHasWritten) {
 
 TEST(ScriptRunner, EndsTheRunOnlyIfTheScriptFailsInNewProcesses) {
     ScriptedJob it(with_prepare());
+    it.change = [](const TrialPlan& plan, Record& record) {
+        record.skipped = plan.staging.settles_for;
+    };
     EXPECT_THAT([&] { it.scripts.prepare({.number = 1}); },
-                ThrowsMessage<NotTestable>(HasSubstr("--prepare command failed: it never ends")));
+                ThrowsMessage<NotTestable>(
+                    HasSubstr("--prepare command failed: it has not ended after 5 minutes")));
     it.processes.note_request();
     EXPECT_TRUE(it.scripts.prepare({.number = 2}));
     EXPECT_EQ(it.asked.back(), "discard");
