@@ -410,8 +410,10 @@ MaybeMatch short_timeout(const Incident& it) {
 
 bool has_had_several_deliveries(const Incident& it, const Match& /*match*/) {
     const Action* const fetch = first_of(it.attempt(), Action::Kind::fetch);
-    // After a crash, a library's clean-up looks like a fetch too.
     const auto delivers = [&](const Action& each) {
+        // An empty poll is the same request as a fetch, but it takes nothing from the broker.
+        if (each.kind != Action::Kind::fetch && !each.traits.changes_broker) return false;
+        // After a crash, a library's clean-up looks like a fetch too.
         return fetch != nullptr && each.step.service == fetch->step.service &&
                (each.is_like(*fetch) || (it.is_error() && each.is(Action::Kind::fetch)));
     };
