@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <bit>
-#include <chrono>
 #include <ctime>
 #include <optional>
 
@@ -52,14 +51,15 @@ std::size_t value_size(Type type, std::string_view bytes) {
 }
 
 std::string date_text(std::int64_t milliseconds) {
-    const auto time = std::chrono::milliseconds{milliseconds};
-    const auto seconds = std::chrono::floor<std::chrono::seconds>(time);
-    const std::time_t whole = seconds.count();
+    // std::chrono::floor would overflow for the earliest dates that BSON can hold.
+    constexpr std::int64_t per_second = 1000;
+    const std::int64_t fraction = (milliseconds % per_second + per_second) % per_second;
+    const std::time_t whole = milliseconds / per_second - (milliseconds % per_second < 0 ? 1 : 0);
     std::tm parts{};
     if (::gmtime_r(&whole, &parts) == nullptr) return std::to_string(milliseconds);
     return fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}.{:03}", parts.tm_year + 1900,
                        parts.tm_mon + 1, parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec,
-                       (time - seconds).count());
+                       fraction);
 }
 
 /// IEEE 754 decimal128, with a binary coefficient. Nothing for infinity and NaN.
