@@ -8,7 +8,9 @@ if((CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_
         "${CMAKE_CXX_COMPILER_VERSION}, which is too old: set CXX to a newer one")
 endif()
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
+# No source is a module, and the scan would read each of them once more.
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 # A cross build makes only the static program, whose GOT must stay small: see compile_as_folder.
