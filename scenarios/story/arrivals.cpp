@@ -86,9 +86,9 @@ std::vector<std::uint32_t> chosen_among(const Choices& choices, Label label, std
 void give_contents(std::vector<Message>& messages, const Workload& workload,
                    const Choices& choices) {
     std::uint32_t given = 0;
-    for (const std::uint32_t at :
-         chosen_among(choices, Label{"content"}, messages.size(),
-                      workload.poison + workload.killers + workload.flaky)) {
+    const auto unusual = chosen_among(choices, Label{"content"}, messages.size(),
+                                      workload.poison + workload.killers + workload.flaky);
+    for (const std::uint32_t at : unusual) {
         Message& message = messages[at];
         if (given < workload.poison) {
             message.content = model::Content::poison;
@@ -102,9 +102,9 @@ void give_contents(std::vector<Message>& messages, const Workload& workload,
         }
         ++given;
     }
-    for (const std::uint32_t at :
-         chosen_among(choices, Label{"duplicate"}, messages.size(), workload.duplicates))
-        messages[at].submissions = 2;
+    const auto duplicates =
+        chosen_among(choices, Label{"duplicate"}, messages.size(), workload.duplicates);
+    for (const std::uint32_t at : duplicates) messages[at].submissions = 2;
 }
 
 /// Returns the arrival time of each message, in ascending order.

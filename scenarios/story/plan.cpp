@@ -442,9 +442,8 @@ std::vector<Message> draw_workload(const Scenario& scenario, std::uint64_t seed)
                          .at = sim::at(draws.up_to(Label{"at"}, workload.span))});
     }
     give_content(drawn, workload, choices);
-    for (const Ranked& chosen :
-         choose(choices, Label{"duplicate"}, workload.runs, workload.duplicates))
-        drawn[chosen.number - 1].submissions = 2;
+    const auto duplicates = choose(choices, Label{"duplicate"}, workload.runs, workload.duplicates);
+    for (const Ranked& chosen : duplicates) drawn[chosen.number - 1].submissions = 2;
     if (workload.messages.empty()) return drawn;
     std::vector<Message> messages = workload.messages;
     std::vector<std::uint32_t> taken;
