@@ -393,7 +393,8 @@ The manual is docs/reference/workers.md, and docs/tutorials/first-worker.md is a
 
 const std::string_view short_test =
     R"(Kills, pauses and disconnects your unchanged code at every step of its protocol,
-and checks that no message or request is lost or processed twice.
+and checks that no message or request is lost or processed twice. All of it runs
+in a sandbox, which keeps your real files and servers safe.
 
 A worker finds its broker in REDIS_URL, KAFKA_BROKERS, AMQP_URL or QUEUE_URL:
   --broker NAME           redis, kafka, rabbitmq or sqs; only sqs needs this
@@ -401,9 +402,9 @@ A worker finds its broker in REDIS_URL, KAFKA_BROKERS, AMQP_URL or QUEUE_URL:
   --publish COMMAND       enqueue {keys} with your own queue library
   --effects COMMAND       a command or query that lists the keys of done work
   --effects-output REGEX  a line that the worker prints when its work is done
-  --postgres URL          the workers' PostgreSQL on this machine
+  --postgres URL          a database of which the workers get a private copy
 
-An application runs in a sandbox, and its data is compared after each fault:
+An application's data is compared after each fault:
   --procfile FILE         its services
   --flow COMMAND          a script that uses it over HTTP; {key} is a new word
   --request COMMAND       one command that gives it work, in place of a flow

@@ -94,7 +94,6 @@ Result run_on_any_broker(const Options& options, const Topology& topology, Liste
         return run_once(options, topology, listener);
     } catch (const PublishesThroughService&) {
         again.setup.requests = {std::exchange(again.setup.publish, std::nullopt).value()};
-        again.setup.is_isolated = options.setup.is_isolated.value_or(false);
         again.setup.messages = 1;
         Result result = run_once(again, topology_of(again), listener);
         result.summary.notes.emplace_back(

@@ -9,11 +9,12 @@ namespace {
 
 std::uint32_t jobs_for(const Options& options) {
     if (options.jobs) return *options.jobs;
-    // Where trials share a database or a file, one could repair what another has lost.
+    // Where trials share a server or a file, one could repair what another has lost. A single
+    // worker's copy of a database costs more than a second job saves.
     const Setup& setup = options.setup;
-    const bool shares_servers =
-        setup.is_application() ? setup.is_isolated == false : setup.postgres.has_value();
-    if (shares_servers || setup.effects || !setup.relays.empty() || !setup.allowed_paths.empty())
+    const bool is_one_job =
+        setup.is_application() ? !setup.has_sandbox() : setup.postgres.has_value();
+    if (is_one_job || setup.effects || !setup.relays.empty() || !setup.allowed_paths.empty())
         return 1;
     // Trials mostly wait, but starting their workers takes a core.
     constexpr std::uint32_t most = 8;

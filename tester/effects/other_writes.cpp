@@ -15,7 +15,7 @@
 #include "tester/endings/questions.h"
 #include "tester/messages/request_history.h"
 #include "tester/messages/statements.h"
-#include "tester/servers/postgres_proxy.h"
+#include "tester/stores/store.h"
 
 namespace redeliver::tester {
 namespace {
@@ -203,24 +203,21 @@ std::set<std::string> OtherWrites::uncounted() const {
     return names;
 }
 
-void OtherWrites::find_triggers(const std::function<void()>& attend) {
+void OtherWrites::find_triggers(Store& database) {
     std::set<std::string> tables;
     for (const std::string& place : usual_.touched)
         if (!place.starts_with(redis_mark)) tables.insert(place);
-    if (tables.empty() || !setup_.postgres) return;
-    const Printed printed =
-        run_shell(command_of_query("select relname from pg_class where relhasrules or oid in "
-                                   "(select tgrelid from pg_trigger where not tgisinternal)",
-                                   DatabaseAddress(*setup_.postgres)),
-                  timing::start_timeout, attend);
-    const std::vector<std::string> with_triggers = words_outside_texts(printed.text);
-    for (const std::string& table : tables) {
-        const std::string name = sim::lower_case(table.substr(table.rfind('.') + 1));
-        if (printed.exit_code != 0)
-            usual_.uncounted.emplace(table, "any triggers of " + table);
-        else if (std::ranges::count(with_triggers, name, sim::lower_case) > 0)
+    if (tables.empty()) return;
+    const std::vector<std::string> with_triggers =
+        database
+            .select(
+                "select relname from pg_class where relhasrules or oid in "
+                "(select tgrelid from pg_trigger where not tgisinternal)")
+            .value_or(std::vector<std::string>());
+    for (const std::string& table : tables)
+        if (std::ranges::count(with_triggers, sim::lower_case(table.substr(table.rfind('.') + 1)),
+                               sim::lower_case) > 0)
             usual_.uncounted.emplace(table, "the triggers of " + table);
-    }
 }
 
 void OtherWrites::check(std::size_t messages, std::uint32_t suspect, Record& record) const {

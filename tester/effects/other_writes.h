@@ -17,6 +17,8 @@
 
 namespace redeliver::tester {
 
+class Store;
+
 /// Counts what workers add to Redis and PostgreSQL besides their effects. A write that comes more
 /// often than in the baseline may be a doubled balance or only a metric, so it is a question.
 ///
@@ -48,8 +50,8 @@ public:
     std::set<std::string> written_places() const;
     /// What else the baselines may write: `add_points()`, `the triggers of orders`.
     std::set<std::string> uncounted() const;
-    /// Asks the database which tables have triggers. It changes nothing there.
-    void find_triggers(const std::function<void()>& attend);
+    /// Asks the copy of the database which tables have triggers.
+    void find_triggers(Store& database);
 
 private:
     class RedisCommands;

@@ -16,6 +16,10 @@
 namespace redeliver::tester {
 namespace {
 
+constexpr std::string_view own_servers_advice =
+    "point it at redeliver's HTTP stub ($REDELIVER_SERVICE_URL), a built-in broker (--broker) or a "
+    "copy of the database (--postgres)";
+
 /// A path that the user can paste into a shell.
 std::string path_word(const std::string& path) {
     const auto is_plain = [](char c) {
@@ -138,9 +142,11 @@ std::optional<Sandbox::Refusal> Sandbox::check_write(const Access& access,
         is_refused = ::lstat(each.c_str(), &status) == 0 && is_foreign(status);
     if (!is_refused) return {};
     return Refusal{
-        "", fmt::format("{} may not write {}, which cannot be made private: "
-                        "--allow-path {} allows real writes there",
-                        access.program.data(), path_word(canonical_path(path)), path_word(real))};
+        scenarios::printable(canonical_path(path)),
+        fmt::format("{} may not write {}, which cannot be made private: "
+                    "--allow-path {} allows real writes there",
+                    access.program.data(), path_word(canonical_path(path)), path_word(real)),
+        true};
 }
 
 std::optional<Sandbox::Refusal> Sandbox::check_socket(const Access& access,
@@ -159,9 +165,9 @@ std::optional<Sandbox::Refusal> Sandbox::check_socket(const Access& access,
         files_.kind_of(path) == Region::Kind::real || files_.has_own(path))
         return {};
     return Refusal{scenarios::printable(path),
-                   fmt::format("{0} may not connect to the real socket {1}: point it at a server "
-                               "of the test, or allow real writes with --allow-path {1}",
-                               access.program.data(), path_word(path))};
+                   fmt::format("{0} may not connect to the real socket {1}: {2}; --allow-path {1} "
+                               "makes real writes",
+                               access.program.data(), path_word(path), own_servers_advice)};
 }
 
 std::optional<Sandbox::Refusal> Sandbox::check_port(const Access& access, const Peer& peer) const {
@@ -179,9 +185,9 @@ std::optional<Sandbox::Refusal> Sandbox::check_port(const Access& access, const 
         return Refusal{fmt::format("127.0.0.1:{}", peer.port), ""};
     }
     return Refusal{fmt::format("127.0.0.1:{}", peer.port),
-                   fmt::format("{0} may not connect to the real server at port {1}: point it at a "
-                               "server of the test, or allow real writes with --allow-port {1}",
-                               access.program.data(), peer.port)};
+                   fmt::format("{0} may not connect to the real server at port {1}: {2}; "
+                               "--allow-port {1} makes real writes",
+                               access.program.data(), peer.port, own_servers_advice)};
 }
 
 PrivateFolder folder_in(const Sandbox* sandbox, std::string_view name, std::optional<uid_t> owner) {

@@ -17,7 +17,7 @@
 
 namespace redeliver::tester {
 
-/// Decides what the processes of one application in one job can touch. They share a private view
+/// Decides what the processes under test in one job can touch. They share a private view
 /// of the machine's files, and reach no real server.
 ///
 /// It stops careless programs, and not hostile ones. Every member may throw NotTestable.
@@ -53,10 +53,11 @@ public:
     const std::vector<ServerAddress>& servers() const { return servers_; }
 
     struct Refusal {
-        /// What a connection was meant for. Empty for a write.
-        std::string server;
+        /// The address or the path, as --ignore names it.
+        std::string target;
         /// Empty if the machine would refuse it too.
         std::string text;
+        bool is_file = false;
     };
     /// What was refused for the first time since the last call. `is_served` knows the loopback
     /// ports of the test.

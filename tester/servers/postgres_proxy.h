@@ -13,7 +13,7 @@
 namespace redeliver::tester {
 
 enum class DatabaseClock : std::uint8_t {
-    /// The server is the user's own.
+    /// The server keeps the machine's time.
     real,
     skipped,
     ignores_ours
@@ -21,7 +21,7 @@ enum class DatabaseClock : std::uint8_t {
 
 using OnPostgresRequest = std::function<void(const PostgresReader::Batch&)>;
 
-/// Passes the workers' statements on to their own PostgreSQL, on one connection for each of theirs.
+/// Passes the workers' statements on to a private PostgreSQL, on one connection for each of theirs.
 /// `before_send` sees each request just before the server does.
 std::unique_ptr<model::Server> postgres_proxy(DatabaseAddress database,
                                               DatabaseClock clock = DatabaseClock::real,

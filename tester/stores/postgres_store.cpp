@@ -118,6 +118,7 @@ public:
     PostgresStore(const std::string& url, const StoreContext& context)
         : programs_("--postgres", "a PostgreSQL server, such as Debian's package postgresql",
                     context),
+          is_restored_(context.is_restored),
           has_original_(url != empty_store),
           original_(has_original_ ? url : default_url) {
         const auto ask_original = [&](const std::string& statements) {
@@ -125,7 +126,7 @@ public:
                         "read " + original_.url_without_password());
         };
         server_.start(original_.port(), has_original_ ? ask_original : PostgresServer::Query());
-        follows_clock_ = does_server_follow_clock();
+        follows_clock_ = is_restored_ && does_server_follow_clock();
         if (context.sandbox)
             context.sandbox->add_server(
                 {.name = "PostgreSQL",
@@ -167,13 +168,14 @@ public:
     }
 
     std::unique_ptr<model::Server> server() override {
+        if (!is_restored_) return postgres_proxy(original_.copy_in(folder_.path()));
         return postgres_proxy(original_.copy_in(folder_.path()),
                               follows_clock_ ? DatabaseClock::skipped : DatabaseClock::ignores_ours,
                               [this](const PostgresReader::Batch& batch) { watch(batch); });
     }
 
     void set_time(std::optional<std::chrono::system_clock::time_point> now) override {
-        clock_.set(now);
+        if (is_restored_) clock_.set(now);
     }
 
     std::vector<std::string> notes() const override { return server_.notes(); }
@@ -324,6 +326,7 @@ private:
     }
 
     StorePrograms programs_;
+    bool is_restored_;
     bool has_original_;
     DatabaseAddress original_;
     PostgresServer server_{programs_};

@@ -29,14 +29,6 @@ std::string telling_line(const std::string& errors) {
     return last;
 }
 
-std::vector<Mount> hiding_sockets(const std::vector<std::string>& paths) {
-    std::vector<Mount> mounts;
-    for (const std::string& path : paths)
-        if (std::error_code error; std::filesystem::is_socket(path, error))
-            mounts.push_back({"/dev/null", path});
-    return mounts;
-}
-
 }  // namespace
 
 std::string StorePrograms::find(const std::vector<std::string>& names,
@@ -152,28 +144,6 @@ std::set<std::string> socket_paths(const std::string& name,
     for (const std::string& folder : folders)
         if (folder.starts_with('/')) paths.insert(fmt::format("{}/{}", folder, name));
     return paths;
-}
-
-std::vector<Mount> hiding_server_sockets(const std::string& empty, bool hides_stores) {
-    namespace fs = std::filesystem;
-    std::vector<std::string> sockets = {"/run/nscd/socket",
-                                        "/run/systemd/resolve/io.systemd.Resolve",
-                                        "/run/avahi-daemon/socket", "/run/docker.sock"};
-    if (!hides_stores) return hiding_sockets(sockets);
-    std::error_code error;
-    for (const char* const folder : {"/tmp", "/run", "/var/lib/mysql"})
-        for (fs::directory_iterator entry(folder, error); entry != fs::directory_iterator();
-             entry.increment(error))
-            for (const char* const start : {".s.PGSQL.", "mysql", "mongodb-", "redis", "valkey"})
-                if (entry->path().filename().string().starts_with(start))
-                    sockets.push_back(entry->path());
-    std::vector<Mount> mounts = hiding_sockets(sockets);
-    fs::create_directory(empty, error);
-    for (const char* const name : {"postgresql", "mysqld", "mariadb", "mongodb", "redis", "valkey"})
-        if (const std::string folder = fmt::format("/run/{}", name);
-            fs::is_directory(folder, error))
-            mounts.push_back({empty, folder});
-    return mounts;
 }
 
 }  // namespace redeliver::tester

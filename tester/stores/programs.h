@@ -71,8 +71,4 @@ std::map<std::string, std::string> settings_in(const std::string& lines, char se
 std::set<std::string> socket_paths(const std::string& name,
                                    const std::vector<std::string>& folders);
 
-/// For a single worker, which has no sandbox. Covers the usual sockets of name services, of Docker
-/// and, if asked, of all kinds of store. `empty` is a folder that this creates, to cover theirs.
-std::vector<Mount> hiding_server_sockets(const std::string& empty, bool hides_stores);
-
 }  // namespace redeliver::tester

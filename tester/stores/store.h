@@ -81,6 +81,9 @@ struct StoreContext {
     Sandbox* sandbox = nullptr;
     /// The application's commands and variables, which may show how it connects.
     std::vector<std::string> settings = {};
+    /// False for a single worker. Its copy keeps what trials write, so it keeps the machine's
+    /// clock too, which never goes back.
+    bool is_restored = true;
 };
 
 std::unique_ptr<Store> postgres_store(const std::string& url, const StoreContext& context);

@@ -103,17 +103,17 @@ void refuse_combinations(const Options& options) {
            "each trial has a single request or message");
     refuse(options.has_starts, "--at-start",
            "redeliver cannot tell where a service's start-up ends");
-    refuse(setup.effects && (setup.mysql || setup.mongodb) && setup.is_isolated == false,
+    refuse(setup.effects && (setup.mysql || setup.mongodb) && !setup.has_sandbox(),
            "--no-isolation",
            "--effects would read the original database, and not the private copy");
-    refuse(!setup.checks.empty() && setup.is_isolated == false, "--no-isolation",
+    refuse(!setup.checks.empty() && !setup.has_sandbox(), "--no-isolation",
            "--check could read the original database, and not the private copy");
-    refuse(!setup.compared_files.empty() && setup.is_isolated == false, "--no-isolation",
+    refuse(!setup.compared_files.empty() && !setup.has_sandbox(), "--no-isolation",
            "--compare-file needs private files");
     if (!setup.compared_files.empty() && !setup.compares_data())
         throw std::invalid_argument(
             "--compare-file: no data is compared if an option names the effects");
-    refuse(setup.sqlite && setup.is_isolated == false, "--no-isolation",
+    refuse(setup.sqlite && !setup.has_sandbox(), "--no-isolation",
            "the services would write to the original SQLite file");
     for (const auto* const faults : {&options.only, &options.with})
         for (const Fault fault : *faults)
@@ -134,7 +134,7 @@ void check_flows(const Options& options) {
                      "put that command at the start of the flow"),
           std::tuple(!setup.compares_data(), "an option that names the effects",
                      "only the data shows which requests write"),
-          std::tuple(setup.is_isolated == false, "--no-isolation",
+          std::tuple(!setup.has_sandbox(), "--no-isolation",
                      "only the sandbox shows the flow's requests")})
         if (is_given && setup.has_flows())
             throw std::invalid_argument(
@@ -227,21 +227,22 @@ void read_env_file(Options& options, const ReadFile& read_file) {
 }
 
 std::string isolation_warning(const Setup& setup) {
-    if (!setup.is_application() || setup.is_isolated != false) return {};
+    if (setup.has_sandbox()) return {};
     std::string risks;
     for (const std::optional<std::string>& url : {setup.postgres, setup.mysql, setup.mongodb})
         if (url && url != empty_store)
             risks += fmt::format("the original database {}, ", without_password(*url));
     return fmt::format(
-        "with --no-isolation, the application and its set-up can change or delete {}every server "
-        "that {} name, the files in {}, and any other file that you may write",
+        "with --no-isolation, {} can change or delete {}every server that {} name, the files in "
+        "{}, and any other file that you may write",
+        setup.is_application() ? "the application and its set-up" : "the worker and its commands",
         risks, setup.env_file ? *setup.env_file + " or its settings" : "its settings",
         canonical_path("."));
 }
 
 void check_application(Options& options) {
     Setup& setup = options.setup;
-    if (!setup.relays.empty() && setup.is_isolated == false)
+    if (!setup.relays.empty() && !setup.has_sandbox())
         throw std::invalid_argument(
             "--relay: this option cannot be combined with --no-isolation, because the relay takes "
             "the server's own port in the workers' network");
@@ -257,21 +258,6 @@ void check_application(Options& options) {
     if (setup.requests.size() > most_requests)
         throw std::invalid_argument(fmt::format("--request: found {} requests, expected at most {}",
                                                 setup.requests.size(), most_requests));
-    if (!setup.is_application()) {
-        for (const auto& [option, is_given] :
-             {std::pair("--ignore", !setup.ignored.empty()),
-              std::pair("--prepare", setup.prepare.has_value()),
-              std::pair("--check", !setup.checks.empty()),
-              std::pair("--compare-file", !setup.compared_files.empty()),
-              std::pair("--replicas", !setup.replicas.empty()),
-              std::pair("--env-file", setup.env_file.has_value()),
-              std::pair("--allow-path", !setup.allowed_paths.empty())})
-            if (is_given)
-                throw std::invalid_argument(
-                    fmt::format("{}: this option needs --service or --procfile", option));
-        return;
-    }
-    refuse_combinations(options);
     check_allowed_paths(setup);
     const std::vector<std::uint16_t> originals = original_ports(setup);
     for (const auto& [option, ports] :
@@ -282,6 +268,18 @@ void check_application(Options& options) {
                 throw std::invalid_argument(fmt::format(
                     "{}: found {}, expected another port than that of the original database",
                     option, port));
+    if (!setup.is_application()) {
+        for (const auto& [option, is_given] :
+             {std::pair("--prepare", setup.prepare.has_value()),
+              std::pair("--check", !setup.checks.empty()),
+              std::pair("--compare-file", !setup.compared_files.empty()),
+              std::pair("--replicas", !setup.replicas.empty())})
+            if (is_given)
+                throw std::invalid_argument(
+                    fmt::format("{}: this option needs --service or --procfile", option));
+        return;
+    }
+    refuse_combinations(options);
     setup.messages = 1;
     setup.has_smtp = true;
     // Job libraries need commands that the built-in Redis does not have.
@@ -342,13 +340,16 @@ std::vector<ServerSpec> further_servers(const Options& options) {
     for (const char* const* each = environ; *each != nullptr; ++each) settings.emplace_back(*each);
     const auto add_store = [&](const char* name, const std::optional<std::string>& where,
                                auto make) {
-        if (where && setup.is_application())
-            servers.push_back({.name = name, .copy = [=](const Attend& attend, Sandbox* sandbox) {
-                                   return make(*where, StoreContext{attend, sandbox, settings});
-                               }});
+        if (!where) return;
+        const auto copy = [=, is_restored = setup.is_application()](const Attend& attend,
+                                                                    Sandbox* sandbox) {
+            return make(*where, StoreContext{attend, sandbox, settings, is_restored});
+        };
+        servers.push_back({.name = name, .copy = copy});
     };
     add_store("PostgreSQL", setup.postgres, postgres_store);
-    if (!servers.empty()) servers.back().faults = postgres_faults().first(1);
+    if (setup.postgres && setup.is_application())
+        servers.back().faults = postgres_faults().first(1);
     add_store("MySQL", setup.mysql, mysql_store);
     add_store("MongoDB", setup.mongodb, mongodb_store);
     add_store("SQLite", setup.sqlite, sqlite_store);

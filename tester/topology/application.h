@@ -17,7 +17,7 @@ void read_procfile(Setup& setup, const ReadFile& read_file);
 /// Throws scenarios::BadInput unless the file is text.
 void read_env_file(Options& options, const ReadFile& read_file);
 
-/// What an application can damage with --no-isolation. Empty for any other test.
+/// What the programs under test can damage with --no-isolation. Empty for any other test.
 std::string isolation_warning(const Setup& setup);
 
 /// Checks those options, and fills in what they imply.

@@ -23,7 +23,6 @@
 #include "tester/endings/values.h"
 #include "tester/servers/http_stub.h"
 #include "tester/servers/postgres_deadlock.h"
-#include "tester/servers/postgres_proxy.h"
 #include "tester/servers/real_redis.h"
 #include "tester/servers/schema_registry.h"
 #include "tester/stores/store.h"
@@ -59,30 +58,26 @@ std::vector<kafka::TopicOption> topics_of(const Setup& setup) {
     return topics;
 }
 
-/// Whether the user's environment already leads workers to a server of this kind.
-bool is_in_environment(const ServerSpec& server) {
-    return std::ranges::any_of(server.start({})->environment(0), [](const auto& variable) {
-        return std::getenv(variable.first.c_str()) != nullptr;
-    });
+void add_servers_of_worker(const Options& options, std::vector<ServerSpec>& servers) {
+    servers.push_back({"schema registry", [](const Attend&) { return schema_registry(); }});
+    if (!options.setup.is_redis()) return servers.push_back(built_in_broker("redis", options));
+    for (const char* const name : {"kafka", "rabbitmq"})
+        servers.push_back(built_in_broker(name, options));
 }
 
-void add_servers_of_worker(const Options& options, std::vector<ServerSpec>& servers) {
-    const Setup& setup = options.setup;
-    if (setup.postgres)
-        servers.push_back({"PostgreSQL", [=](const Attend&) {
-                               return postgres_proxy(DatabaseAddress(*setup.postgres));
-                           }});
-    // A Redis worker keeps the registry and the brokers that the user has given it.
-    const bool keeps_own = !setup.wants_private_network() || setup.is_isolated == false;
-    if (setup.is_kafka() || !keeps_own || std::getenv("SCHEMA_REGISTRY_URL") == nullptr)
-        servers.push_back({"schema registry", [](const Attend&) { return schema_registry(); }});
-    if (!setup.is_redis()) return servers.push_back(built_in_broker("redis", options));
-    if (ServerSpec other = built_in_broker("kafka", options);
-        !setup.topics.empty() || !keeps_own || !is_in_environment(other))
-        servers.push_back(std::move(other));
-    if (ServerSpec other = built_in_broker("rabbitmq", options);
-        !keeps_own || !is_in_environment(other))
-        servers.push_back(std::move(other));
+/// The variables of all built-in brokers that the shell or the env file sets, with an address at
+/// which nothing listens. Without the sandbox, nothing else keeps a program from a real broker.
+std::map<std::string, std::string> closed_broker_addresses(const Options& options) {
+    constexpr std::uint16_t closed_port = 1;
+    std::map<std::string, std::string> variables = schema_registry()->environment(closed_port);
+    for (const char* const name : {"redis", "kafka", "rabbitmq", "sqs"})
+        variables.merge(
+            built_in_broker(name, {.setup = {.broker = name}}).start({})->environment(closed_port));
+    std::erase_if(variables, [&](const auto& variable) {
+        return std::getenv(variable.first.c_str()) == nullptr &&
+               std::ranges::count(options.variables, variable.first, &EnvVariable::name) == 0;
+    });
+    return variables;
 }
 
 }  // namespace
@@ -137,9 +132,10 @@ void check_servers(Options& options) {
         throw std::invalid_argument("--queue: this option needs --broker rabbitmq or --broker sqs");
     if (setup.definitions && setup.broker != "rabbitmq")
         throw std::invalid_argument("--definitions: this option needs --broker rabbitmq");
-    if (setup.broker == "sqs" && !setup.is_isolated) setup.is_isolated = true;
-    if (!setup.allowed_ports.empty() && setup.is_isolated != true)
-        throw std::invalid_argument("--allow-port: this option needs --isolate, or --broker sqs");
+    if (!setup.allowed_ports.empty() && !setup.has_sandbox())
+        throw std::invalid_argument(
+            "--allow-port: this option cannot be combined with --no-isolation, which allows every "
+            "port");
     constexpr std::uint64_t highest_port = 65'535;
     for (const std::string& port : setup.allowed_ports)
         scenarios::json::option_number("--allow-port", port, 1, highest_port);
@@ -192,6 +188,7 @@ Topology topology_of(const Options& options) {
             (topology.hidden_variables.empty() ||
              !each.name.starts_with(topology.hidden_variables)))
             topology.variables.push_back(each);
+    if (!setup.has_sandbox()) topology.closed_addresses = closed_broker_addresses(options);
     topology.hosts = hosts_of(options, topology);
     std::set<std::string> vendors;
     for (const Host& host : topology.hosts)

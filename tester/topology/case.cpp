@@ -156,7 +156,9 @@ std::uint64_t version_of(const Case& recorded) {
     if (generation > 3 || setup.requests.size() > 1) return 11;
     if (setup.prepare || !setup.checks.empty() || !setup.compared_files.empty()) return 10;
     if (setup.env_file || !setup.allowed_paths.empty()) return 9;
-    if (setup.wants_private_network()) return 8;
+    if (setup.is_application() || setup.has_smtp || !setup.relays.empty() || !setup.hosts.empty() ||
+        setup.has_tls || !setup.ca_files.empty() || setup.answers)
+        return 8;
     if (generation > 2 || !setup.inputs.empty() || setup.key || setup.within) return 7;
     if ((!setup.is_redis() && !setup.is_kafka()) || setup.is_isolated ||
         !setup.allowed_ports.empty() || setup.is_producer ||

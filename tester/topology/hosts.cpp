@@ -154,8 +154,7 @@ void check_network(Options& options, const ReadFile& read_file) {
             throw std::invalid_argument(
                 fmt::format("--ca-file: found '{}', expected a file that exists; it may be empty",
                             scenarios::printable(file, 200)));
-    if (!setup.is_isolated && setup.wants_private_network()) setup.is_isolated = true;
-    if (setup.is_isolated == false && (!setup.hosts.empty() || !setup.ca_files.empty()))
+    if (!setup.has_sandbox() && (!setup.hosts.empty() || !setup.ca_files.empty()))
         throw std::invalid_argument(
             fmt::format("{}: this option cannot be combined with --no-isolation, because it works "
                         "only in the workers' own network",

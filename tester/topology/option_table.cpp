@@ -116,8 +116,9 @@ const std::vector<OptionInfo>& option_table() {
          "each message must reach the broker",
          "true", field(&Setup::is_producer, Type::flag)},
         {"--postgres", "URL", "postgres",
-         "the workers' PostgreSQL on this machine; its statements become steps, and "
-         "workers reach it through DATABASE_URL, PGHOST and PGPORT, or {database}; a "
+         "the workers' PostgreSQL database on this machine, of which they get a private copy; "
+         "statements become steps, and workers reach the copy through DATABASE_URL, PGHOST and "
+         "PGPORT, or {database}; a "
          "file needs the password in PGPASSWORD",
          R"("postgres://user@localhost/database")", database_url(&Setup::postgres)},
         {"--smtp", "", "smtp",
@@ -128,17 +129,19 @@ const std::vector<OptionInfo>& option_table() {
          "writes",
          R"(["9000"])", field(&Setup::relays, Type::texts)},
         {"--isolate", "", "isolate",
-         "give each worker a network of its own, as is the default for applications and with SQS",
-         "true", field(&Setup::is_isolated, Type::flag)},
+         "run in the sandbox, which is the default, even if the file says otherwise", "true",
+         field(&Setup::is_isolated, Type::flag)},
         {"--no-isolation",
          "",
          "",
-         "unsafe: let an application or an SQS worker change your real files and servers",
+         "unsafe: turn the sandbox off, so that programs can change your real files and servers; "
+         "only for a throwaway container",
          "",
          no_isolation(),
          Scope::setup,
          {"--isolate"}},
-        {"--allow-port", "PORT", "allow_ports", "let isolated workers reach this port of 127.0.0.1",
+        {"--allow-port", "PORT", "allow_ports",
+         "let programs reach the real server at this port of 127.0.0.1, which gets real writes",
          R"(["8080"])", field(&Setup::allowed_ports, Type::texts)},
         {"--host", "NAME:PORT[=SERVER]", "hosts",
          "answer for this host in the workers' network; name the server or service unless the "
@@ -201,11 +204,12 @@ const std::vector<OptionInfo>& option_table() {
          "a shell command that runs once before the services, to create the data that they need",
          R"("python3 manage.py migrate")", field(&Setup::set_up, Type::text)},
         {"--env-file", "FILE", "env_file",
-         "variables for the application, unless they are set already (default: .env beside the "
+         "variables for the programs under test, unless they are set already (default: .env beside "
+         "the "
          "Procfile)",
          R"(".env.test")", field(&Setup::env_file, Type::text)},
         {"--allow-path", "PATH", "allow_paths",
-         "let the application use this real file, folder or Unix socket, which gets real writes",
+         "let programs use this real file, folder or Unix socket, which gets real writes",
          R"(["/var/cache/models"])", field(&Setup::allowed_paths, Type::texts)},
         {"--mysql", "URL", "mysql",
          "the application's MySQL or MariaDB database, of which it gets a private copy; as with "
@@ -216,8 +220,8 @@ const std::vector<OptionInfo>& option_table() {
         {"--sqlite", "FILE", "sqlite", "the same for SQLite, whose statements get no faults",
          R"("db.sqlite3")", field(&Setup::sqlite, Type::text)},
         {"--ignore", "TABLE[.COLUMN]", "ignore",
-         "leave this out when the data is compared; * stands for any text; HOST:PORT dismisses a "
-         "refused connection",
+         "leave this out when the data is compared; * stands for any text; HOST:PORT or a path "
+         "dismisses a refusal of the sandbox",
          R"(["metrics.*"])", field(&Setup::ignored, Type::texts)},
         {"--compare-file", "PATH", "compare_files",
          "also compare the lines of this file, or of the files in this folder; * stands for any "

@@ -192,7 +192,6 @@ void check_for_file(Options& options, const ReadFile& read_file) {
     check_servers_and_faults(options, read_file);
     if (typed.is_application()) {
         // A run finds out what these imply, and on another machine the answer may differ.
-        options.setup.is_isolated = typed.is_isolated;
         options.setup.redis = typed.redis;
         options.setup.messages = typed.messages;
         options.setup.has_smtp = typed.has_smtp;

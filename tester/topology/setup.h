@@ -66,9 +66,9 @@ struct Setup {
     std::vector<std::string> queues = {};
     /// A file with the broker's exchanges, queues and policies.
     std::optional<std::string> definitions = {};
-    /// Whether workers get a network of their own. The default depends on the broker.
+    /// False with --no-isolation, which turns the sandbox off.
     std::optional<bool> is_isolated = {};
-    /// The ports of this machine that they can reach from there.
+    /// The ports of this machine that can be reached from the sandbox.
     std::vector<std::string> allowed_ports = {};
     /// Where the messages go; otherwise to the stream that the workers read.
     std::optional<std::string> stream = {};
@@ -78,7 +78,7 @@ struct Setup {
     std::optional<std::string> publish = {};
     /// The workers only produce. `publish` gives them work, and each message must reach the broker.
     bool is_producer = false;
-    /// The URL of the PostgreSQL server that the workers use, whose steps are hit too.
+    /// The URL of the PostgreSQL database of which the workers get a private copy.
     std::optional<std::string> postgres = {};
     /// A shell command that prints a line with the key of the message for each effect, or a query
     /// that selects a row with it.
@@ -108,7 +108,7 @@ struct Setup {
     std::vector<std::string> relays = {};
     /// `kafka:9092`, `broker:19092=kafka`
     std::vector<std::string> hosts = {};
-    /// Servers accept TLS. They also do in any private network.
+    /// See `offers_tls`.
     bool has_tls = false;
     /// Files in which the workers must find the run's CA.
     std::vector<std::string> ca_files = {};
@@ -131,7 +131,7 @@ struct Setup {
     std::optional<std::string> sqlite = {};
     /// `billing=2`
     std::vector<std::string> replicas = {};
-    /// Tables and columns that are not compared, and hosts that the request does not need.
+    /// Tables and columns that are not compared, and refusals that do not end the test.
     std::vector<std::string> ignored = {};
     /// Paths, folders and globs.
     std::vector<std::string> compared_files = {};
@@ -168,11 +168,14 @@ struct Setup {
         return procfile || !services.empty() || has_own_work() || set_up || mysql || mongodb ||
                sqlite || postgres == "empty";
     }
-    bool has_sandbox() const { return is_application() && is_isolated == true; }
-    /// Command lines from before these options keep the machine's names, CAs and sockets.
-    bool wants_private_network() const {
-        return is_application() || has_smtp || !relays.empty() || !hosts.empty() || has_tls ||
-               !ca_files.empty() || answers;
+    bool has_sandbox() const { return is_isolated.value_or(true); }
+    /// Whether redeliver's servers accept TLS. A CA slows down the start of most runtimes, so a
+    /// single worker gets one only if an option suggests that it needs TLS.
+    bool offers_tls() const {
+        const bool may_need_it = is_application() || has_smtp || !relays.empty() ||
+                                 !hosts.empty() || !ca_files.empty() || answers;
+        // Without the sandbox, the programs may need the real CAs for real servers.
+        return !refuses_tls && (has_tls || (may_need_it && has_sandbox()));
     }
     bool compares_data() const {
         return is_application() && !effects && !effects_in && !effects_output;

@@ -4,6 +4,11 @@
 
 namespace redeliver::tester {
 
+void Topology::add_variables(std::map<std::string, std::string>& environment) const {
+    environment.insert(closed_addresses.begin(), closed_addresses.end());
+    add_unset_variables(variables, environment);
+}
+
 std::uint32_t Topology::replicas_of(const std::string& service) const {
     return std::ranges::find(services, service, &Service::name)->replicas;
 }

@@ -72,12 +72,16 @@ struct Topology {
     std::vector<Host> hosts = {};
     /// From --env-file.
     std::vector<EnvVariable> variables = {};
+    /// Without the sandbox: the values that replace the user's own addresses of brokers.
+    std::map<std::string, std::string> closed_addresses = {};
 
     /// False for a file from before the sixth generation of faults, which keeps its lengths.
     bool has_open_ends = true;
     /// On a FIFO queue, a trial with a fault at its first message puts all messages into one group.
     bool may_share_group = true;
 
+    /// Call it when the environment of a command has the addresses of the servers that it may use.
+    void add_variables(std::map<std::string, std::string>& environment) const;
     std::uint32_t replicas_of(const std::string& service) const;
     /// Whether it carries messages to a service.
     bool is_broker(const ServerSpec& server) const;

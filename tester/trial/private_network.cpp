@@ -12,7 +12,6 @@
 #include "scenarios/json/printable.h"
 #include "sim/ascii.h"
 #include "tester/servers/dns.h"
-#include "tester/stores/programs.h"
 
 namespace redeliver::tester {
 namespace {
@@ -27,17 +26,9 @@ PrivateNetwork::PrivateNetwork(Gate& gate, const Topology& topology, const Serve
       topology_(topology),
       servers_(servers),
       sandbox_(sandbox),
-      is_private_(setup.wants_private_network() && setup.is_isolated == true) {
-    if (!setup.wants_private_network()) return;
-    if (sandbox)
-        folder_.emplace(sandbox->folder(), "network", std::nullopt);
-    else
-        folder_.emplace();
-    // The --publish command of a producer writes to the database itself.
-    if (is_private_) hide_machine(!setup.is_producer || !setup.postgres);
-    // Without isolation, the programs may need the real CAs for real servers.
-    if (bridge::cryptography == nullptr || setup.refuses_tls || !(is_private_ || setup.has_tls))
-        return;
+      folder_(folder_in(sandbox, "network")) {
+    if (sandbox) hide_machine();
+    if (bridge::cryptography == nullptr || !setup.offers_tls()) return;
     std::vector<std::string> names;
     std::vector<std::string> words = {setup.set_up.value_or(""), setup.publish.value_or("")};
     names.reserve(topology.hosts.size());
@@ -45,27 +36,25 @@ PrivateNetwork::PrivateNetwork(Gate& gate, const Topology& topology, const Serve
     for (const Service& service : topology.services)
         words.insert(words.end(), service.command.begin(), service.command.end());
     auto authority = bridge::cryptography->make_authority(names);
-    trust_.emplace(*authority, *folder_, words, setup.ca_files);
+    trust_.emplace(*authority, folder_, words, setup.ca_files);
     gate.accept_tls(std::move(authority));
 }
 
-void PrivateNetwork::hide_machine(bool hides_stores) {
-    const PrivateFolder& folder = folder_.value();
+void PrivateNetwork::hide_machine() {
     std::array<char, 256> own_name{};
     ::gethostname(own_name.data(), own_name.size() - 1);
     const std::string hosts =
         fmt::format("127.0.0.1 localhost\n::1 localhost\n127.0.0.1 {}\n", own_name.data());
-    if (!sandbox_) mounts_ = hiding_server_sockets(folder / "empty", hides_stores);
-    mounts_.push_back({folder.write("hosts", hosts), "/etc/hosts"});
+    mounts_.push_back({folder_.write("hosts", hosts), "/etc/hosts"});
     // Without a search list of its own, the resolver would take the machine's domain.
     mounts_.push_back(
-        {folder.write("resolv.conf", "nameserver 127.0.0.1\nsearch .\n"), "/etc/resolv.conf"});
+        {folder_.write("resolv.conf", "nameserver 127.0.0.1\nsearch .\n"), "/etc/resolv.conf"});
 }
 
 void PrivateNetwork::admit(ClientId client, Child::Command& command,
                            std::optional<std::string> service) {
     if (trust_) trust_->apply_to(command);
-    if (!is_private_) return;
+    if (!sandbox_) return;
     command.mounts.insert(command.mounts.end(), mounts_.begin(), mounts_.end());
     constexpr std::uint16_t dns_port = 53;
     const auto member =
@@ -77,8 +66,7 @@ void PrivateNetwork::admit(ClientId client, Child::Command& command,
     std::erase_if(members_, [](const auto& each) { return each.expired(); });
     members_.push_back(member);
     open_listeners(*member);
-    if (!sandbox_) return;
-    const std::string name = member->service.value_or("the --set-up command");
+    const std::string name = member->service.value_or(command.name);
     sandbox_->admit(command, name.empty()           ? "the worker"
                              : name == request_name ? "the --request command"
                                                     : name);
@@ -86,12 +74,20 @@ void PrivateNetwork::admit(ClientId client, Child::Command& command,
 }
 
 /// Each program finds a socket of its own at the same path, so the gate knows whose steps it gets.
+/// A program that the gate does not serve there finds the server's own socket.
 void PrivateNetwork::open_sockets(Member& member, Child::Command& command) {
-    member.sockets = std::make_unique<PrivateFolder>(
-        folder_.value(), std::to_string(static_cast<std::uint32_t>(member.client)), std::nullopt);
     for (const Sandbox::ServerAddress& server : sandbox_->servers()) {
         if (server.usual_sockets.empty()) continue;
         const std::size_t index = servers_.index_of(server.name);
+        if (!gate_.serves(member.client, servers_.at(index))) {
+            for (const std::string& path : server.usual_sockets)
+                command.mounts.push_back(
+                    {.source = server.socket, .target = path, .is_socket = true});
+            continue;
+        }
+        if (!member.sockets)
+            member.sockets = std::make_unique<PrivateFolder>(
+                folder_, std::to_string(static_cast<std::uint32_t>(member.client)), std::nullopt);
         const std::string own = *member.sockets / std::to_string(index);
         gate_.add_listener(member.client, servers_.at(index), listen_on_path(own), 0);
         // PostgreSQL's clients put the port in the name, and may take it from our variables.
@@ -111,8 +107,8 @@ void PrivateNetwork::open_sockets(Member& member, Child::Command& command) {
 
 std::unique_ptr<NetworkFence> PrivateNetwork::make_fence(
     const std::vector<std::uint16_t>& allowed_ports) const {
-    return std::make_unique<NetworkFence>(allowed_ports,
-                                          sandbox_ ? sandbox_->user_namespace() : -1);
+    if (!sandbox_) return {};
+    return std::make_unique<NetworkFence>(allowed_ports, sandbox_->user_namespace());
 }
 
 bool PrivateNetwork::is_private_socket(const std::string& path) const {

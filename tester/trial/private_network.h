@@ -30,15 +30,16 @@ public:
         friend auto operator<=>(const Route&, const Route&) = default;
     };
 
-    /// The sandbox is null unless this is an isolated application.
+    /// The sandbox is null with --no-isolation.
     PrivateNetwork(Gate& gate, const Topology& topology, const ServerSet& servers,
                    const Setup& setup, const Sandbox* sandbox);
 
     /// Call it when the client has its ports at the gate, and before the command starts. Commands
-    /// that are not a service have no `service`.
+    /// that are not a service have no `service`, and refusals call them by their `name`.
     void admit(ClientId client, Child::Command& command, std::optional<std::string> service = {});
 
     /// A network for one program, from which only these ports of the machine are reachable.
+    /// Null without a sandbox.
     std::unique_ptr<NetworkFence> make_fence(const std::vector<std::uint16_t>& allowed_ports) const;
 
     const Sandbox* sandbox() const { return sandbox_; }
@@ -83,7 +84,7 @@ private:
 
     void open_sockets(Member& member, Child::Command& command);
     void note_attempts(const Member& member);
-    void hide_machine(bool hides_stores);
+    void hide_machine();
     /// Those of the topology, and each known port under its service's name and under `localhost`.
     std::vector<Host> hosts_for(const Member& member) const;
     void open_listeners(Member& member);
@@ -94,8 +95,7 @@ private:
     const Topology& topology_;
     const ServerSet& servers_;
     const Sandbox* sandbox_;
-    bool is_private_;
-    std::optional<PrivateFolder> folder_;
+    PrivateFolder folder_;
     std::optional<TrustFiles> trust_;
     std::vector<Mount> mounts_;
     std::vector<std::weak_ptr<Member>> members_;

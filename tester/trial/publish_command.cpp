@@ -148,15 +148,16 @@ void PublishCommand::execute_requests() {
 void PublishCommand::check(const std::optional<Child::End>& end) const {
     const Setup& setup = trial_.setup;
     model::Server& entry = trial_.servers.entry();
-    if (end && (end->code != 0 || end->signal != 0))
-        throw NotTestable("the --publish command failed with " + text(*end), process_->log);
     const bool has_missed_broker =
         end && !setup.is_producer && !trial_.gate.has_connected(client(), entry);
     const auto listens = [](const Worker& worker) {
         return worker.child && !socket_use_of(worker.child->processes()).listening_ports.empty();
     };
+    // The command has a network of its own, so it fails if it calls a worker.
     if (has_missed_broker && std::ranges::any_of(trial_.pool.workers(), listens))
         throw PublishesThroughService();
+    if (end && (end->code != 0 || end->signal != 0))
+        throw NotTestable("the --publish command failed with " + text(*end), process_->log);
     if (has_missed_broker)
         throw NotTestable(
             fmt::format(

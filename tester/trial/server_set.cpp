@@ -21,7 +21,7 @@ ServerSet::ServerSet(const Topology& topology, const Setup& setup, Sandbox* sand
         model::Server& server = *member.server;
         sim::ensure(server.name() == spec.name, "a server has the name of its specification");
         all_.push_back(&server);
-        if (spec.copy) member.store = stores_.back();
+        if (spec.copy && setup.is_application()) member.store = stores_.back();
         member.faults = topology.faults_of(spec, setup);
         if (!topology.is_broker(spec)) continue;
         sim::ensure(server.inbox() != nullptr, "a server that carries messages has an inbox");
@@ -32,7 +32,7 @@ ServerSet::ServerSet(const Topology& topology, const Setup& setup, Sandbox* sand
             setup.is_application() || (setup.publish && spec.name == topology.entry);
         member.style.is_tracked = !is_by_command || (member.style.is_tracked && !setup.is_producer);
     }
-    if (setup.is_application() && setup.is_isolated == true) {
+    if (setup.is_application() && sandbox != nullptr) {
         members_.push_back({relay({.name = "the network between the services",
                                    .connect = connect_to_service,
                                    .is_service = true})});

@@ -31,7 +31,7 @@ public:
     /// An application shows its entry when it has started.
     void choose_entry(const model::Server& broker) { entry_ = index_of(broker); }
     const std::vector<Store*>& stores() const { return stores_; }
-    /// Null unless the server stands in front of a private copy.
+    /// Null unless the server stands in front of a private copy whose writes are compared.
     Store* store_of(const model::Server& server) const { return members_[index_of(server)].store; }
     model::Server& at(std::size_t index) const { return *all_.at(index); }
     std::size_t index_of(std::string_view name) const;

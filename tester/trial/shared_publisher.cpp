@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "tester/servers/database_address.h"
+#include "tester/sandbox/sandbox.h"
 
 namespace redeliver::tester {
 
@@ -20,7 +20,8 @@ PublishProcess::PublishProcess(const TrialContext& context, const std::vector<st
     std::string text = replaced(*setup.publish, "{keys}", words);
     Child::Command command = {.words = {},
                               .fence = program.fence.get(),
-                              .without_variables = context.topology.hidden_variables};
+                              .without_variables = context.topology.hidden_variables,
+                              .name = "the --publish command"};
     for (model::Server* const server : context.servers.all()) {
         if (server != &context.servers.entry() && !server->is_cached_by_clients()) continue;
         const std::uint16_t port = gate.listen(client, *server, program.fence.get());
@@ -28,9 +29,20 @@ PublishProcess::PublishProcess(const TrialContext& context, const std::vector<st
         for (const auto& [placeholder, value] : server->placeholders(port))
             text = replaced(std::move(text), placeholder, value);
     }
-    if (setup.postgres && setup.is_producer)
-        command.environment.merge(DatabaseAddress(*setup.postgres).environment());
+    // Its statements are no steps, so it reaches the copy of the database directly.
+    if (const Sandbox* const sandbox = context.pool.network().sandbox()) {
+        for (const Sandbox::ServerAddress& address : sandbox->servers()) {
+            const model::Server& server =
+                context.servers.at(context.servers.index_of(address.name));
+            if (gate.serves(client, server)) continue;
+            program.fence->forward(address.port, address.socket);
+            command.environment.merge(server.environment(address.port));
+        }
+    }
+    for (const Store* const store : context.servers.stores())
+        command.environment.merge(store->directed({}).environment);
     if (program.clock) command.environment.merge(program.clock->environment());
+    context.topology.add_variables(command.environment);
     command.words = {"/bin/sh", "-c", text};
     context.pool.network().admit(client, command);
     program.child = std::make_unique<Child>(command);

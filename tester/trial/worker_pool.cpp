@@ -84,8 +84,7 @@ Child::Command WorkerPool::command_for(std::vector<std::string> words, ClientId 
     // A relay has no other address than its server's, and comes before the built-in servers.
     for (const bool has_variables : {false, true})
         for (model::Server* const server : servers)
-            if (fence && server->environment(0).empty() != has_variables &&
-                (options_.is_application || !has_variables))
+            if (fence && server->environment(0).empty() != has_variables)
                 for (const std::uint16_t port : server->usual_ports())
                     gate_.add_listener(client, *server, fence->listen_at(port), port);
     for (std::string& word : command.words)
@@ -132,7 +131,7 @@ void WorkerPool::start(Worker& worker, Texts placeholders, const std::optional<s
     const Elapsed lead = time_.stands() ? worker.replica * timing::start_interval : Elapsed();
     worker.clock = make_clock(lead);
     if (worker.clock) command.environment.merge(worker.clock->environment());
-    add_unset_variables(topology_.variables, command.environment);
+    topology_.add_variables(command.environment);
     if (logs_stacks_ && !worker.is_request)
         (worker.stack_log = std::make_unique<StackLog>())->install(command.environment);
     worker.child = std::make_unique<Child>(command);
@@ -354,7 +353,7 @@ void WorkerPool::add_all_to_clock(Worker& worker) {
 }
 
 std::unique_ptr<NetworkFence> WorkerPool::make_fence() const {
-    return options_.allowed_ports ? network_.make_fence(*options_.allowed_ports) : nullptr;
+    return network_.make_fence(options_.allowed_ports);
 }
 
 std::vector<pid_t> WorkerPool::processes() const {

@@ -26,7 +26,7 @@ namespace redeliver::tester {
 
 /// A worker or the --publish command.
 struct Program {
-    /// Null unless workers are isolated.
+    /// Null with --no-isolation.
     std::unique_ptr<NetworkFence> fence = {};
     /// Null if workers keep the machine's clock.
     std::unique_ptr<WorkerClock> clock = {};
@@ -108,8 +108,8 @@ public:
         std::function<void(std::string_view line)> on_line = {};
         /// Why workers keep the machine's clock. Empty if they get redeliver's.
         std::string why_real_time = {};
-        /// If set, each process gets a network of its own, with only these ports of the machine.
-        std::optional<std::vector<std::uint16_t>> allowed_ports = {};
+        /// The ports of the machine that can be reached from the sandbox.
+        std::vector<std::uint16_t> allowed_ports = {};
         bool is_application = false;
         std::shared_ptr<StartLog> start_log = std::make_shared<StartLog>();
     };
@@ -160,7 +160,7 @@ public:
     void add_to_clock(Worker& worker, const Gate::Connection& connection) const;
     /// The same for all of its processes. A service may sleep before its first request.
     static void add_all_to_clock(Worker& worker);
-    /// Null unless workers are isolated. Throws NotTestable if the system does not allow that.
+    /// Null with --no-isolation. Throws NotTestable if the system does not allow that.
     std::unique_ptr<NetworkFence> make_fence() const;
     /// A clock at the workers' time, for another program. Null in real time.
     std::unique_ptr<WorkerClock> make_clock(Elapsed lead = {}) const;

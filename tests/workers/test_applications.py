@@ -44,8 +44,8 @@ class WithApplication(InAFolder):
         path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
         return self.start(*arguments, PATH=path, TMPDIR=str(self.copies), **environment)
 
-    def gives(self, code, texts, *arguments):
-        output = self.expect_of(self.begin(*arguments), code, *texts)
+    def gives(self, code, texts, *arguments, **environment):
+        output = self.expect_of(self.begin(*arguments, **environment), code, *texts)
         self.assertEqual(list(self.copies.iterdir()), [])
         if code == 1 and "REDELIVER_ALL_STEPS_LOG" in os.environ:
             self.record_all_steps(arguments)

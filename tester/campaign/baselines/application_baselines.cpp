@@ -19,16 +19,7 @@ Record ApplicationBaselines::run(const TrialPlan& plan) {
     if (job_.host.must_repeat()) return record;
     refuse_broken_baseline(job_.evidence->assessed(plan, record));
     refuse_failed_request(job_, record);
-    std::set<std::string> refused = job_.host.take_refused();
-    std::erase_if(refused, [&](const std::string& host) {
-        return parts_.background.has_refused(host) || is_ignored(job_.setup.ignored, host);
-    });
-    if (!refused.empty())
-        throw NotTestable(
-            fmt::format("the baseline could not reach {}, so it may show only what the application "
-                        "does after an error: if the request does not need that, add --ignore {}",
-                        listed(refused), fmt::join(refused, " --ignore ")),
-            telling_log(record));
+    check_refusals(job_.host, job_.setup, record);
     for (const std::string& path : job_.data.changed_files())
         job_.evidence->facts().changed_files.insert(path);
     if (!record.steps.empty()) job_.evidence->facts().steps = record.steps;

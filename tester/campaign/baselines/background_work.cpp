@@ -56,7 +56,6 @@ bool BackgroundWork::watch_unless_slow() {
     std::optional<Moment> deadline;
     if (job_.setup.has_request() && !has_tried_request_)
         deadline = real_now() + timing::slow_idle_watch + 3 * start_time_;
-    job_.host.take_refused();
     std::map<std::string, Elapsed> before = cpu_times_in(job_.pool);
     const Record idle = parts_.horizon.watch({.idle_for = length}, deadline);
     for (const auto& [service, time] : cpu_times_in(job_.pool))
@@ -67,7 +66,6 @@ bool BackgroundWork::watch_unless_slow() {
         job_.context.shortcuts = shortcuts;
         return false;
     }
-    refused_ = job_.host.take_refused();
     for (const auto& [service, left] : idle.later_timers)
         parts_.roles.with_long_timers.insert(service);
     parts_.roles.learn_serving(idle, job_.pool);

@@ -23,8 +23,6 @@ public:
     BackgroundWork(ApplicationJob& job, Parts parts) : job_(job), parts_(parts) {}
 
     void watch_idle();
-    /// Whether the services have tried to reach this host while they were idle.
-    bool has_refused(const std::string& host) const { return refused_.contains(host); }
     /// Uses up the processes. Nothing if the idle watch has shown no sign of recurring work.
     std::optional<Record> watch_schedule();
     void start_second_time();
@@ -61,7 +59,6 @@ private:
     Elapsed start_time_{};
     bool has_tried_request_ = false;
     bool has_start_written_ = false;
-    std::set<std::string> refused_;
     /// The files from before the second start.
     FileState files_before_start_;
 };

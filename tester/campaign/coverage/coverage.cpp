@@ -245,14 +245,13 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     if (!usage.other_servers.empty())
         gaps.push_back(
             {Gap::Kind::servers,
-             setup.has_sandbox()
-                 ? "servers that the services try to reach outside the test: " +
-                       listed(usage.other_servers)
-                 : fmt::format("{}: {} (use --host NAME:PORT or --relay PORT)",
-                               setup.wants_private_network() && setup.is_isolated == true
-                                   ? "servers that the services try to reach outside the test"
-                                   : "failures of servers that the workers reach without redeliver",
-                               listed(usage.other_servers))});
+             fmt::format("{}: {}",
+                         !setup.has_sandbox()
+                             ? "failures of servers that the workers reach without redeliver"
+                         : setup.is_application()
+                             ? "servers that the services try to reach outside the test"
+                             : "servers that the workers try to reach outside the test",
+                         listed(usage.other_servers))});
     list_requests(result, plan, usage, gaps);
     list_faults(result, plan, left_out, gaps);
     list_options(result, plan, setup, usage, gaps);

@@ -1,6 +1,7 @@
 // Judges workers by the keys of their messages, which the trial itself follows.
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -69,6 +70,9 @@ public:
     MessageEvaluator(TrialHost& host, const TrialContext& context)
         : host_(host), setup_(context.setup), servers_(context.servers) {}
 
+    void set_up() override { copy_databases(); }
+    void before_start() override { copy_databases(); }
+
     void after_start(const Record& /*start*/) override {
         start_places_.clear();
         for (model::Server* const broker : servers_.brokers())
@@ -76,7 +80,9 @@ public:
     }
 
     Record learn(const TrialPlan& plan, std::uint32_t messages) override {
-        return host_.run_trial(plan, messages);
+        Record record = host_.run_trial(plan, messages);
+        check_refusals(host_, setup_, record);
+        return record;
     }
 
     Record observe(const TrialPlan& plan, std::uint32_t /*messages*/, const Loop& loop) override {
@@ -104,11 +110,18 @@ public:
     }
 
 private:
+    /// A copy is never restored, because the messages of each trial have new keys.
+    void copy_databases() {
+        if (std::exchange(has_copies_, true)) return;
+        for (Store* const store : servers_.stores()) store->load(store->dump_original());
+    }
+
     TrialHost& host_;
     const Setup& setup_;
     const ServerSet& servers_;
     /// The places that the last start-up has made.
     std::set<std::string> start_places_;
+    bool has_copies_ = false;
 };
 
 }  // namespace

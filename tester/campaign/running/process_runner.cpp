@@ -11,29 +11,23 @@
 #include "tester/campaign/state/internal_error.h"
 #include "tester/effects/shown_order.h"
 #include "tester/process/not_testable.h"
-#include "tester/servers/database_address.h"
 #include "tester/trial/trial.h"
 
 namespace redeliver::tester {
 namespace {
 
-/// Nothing if the workers share the machine's network.
-std::optional<std::vector<std::uint16_t>> allowed_ports(const Setup& setup) {
-    if (!setup.is_isolated.value_or(false)) return {};
+std::vector<std::uint16_t> allowed_ports(const Setup& setup) {
     std::vector<std::uint16_t> ports;
-    ports.reserve(setup.allowed_ports.size() + 1);
+    ports.reserve(setup.allowed_ports.size());
     for (const std::string& port : setup.allowed_ports)
         ports.push_back(static_cast<std::uint16_t>(std::stoul(port)));
-    // The --publish command of a producer writes to the database itself.
-    if (setup.postgres && setup.is_producer)
-        ports.push_back(DatabaseAddress(*setup.postgres).port());
     return ports;
 }
 
 std::unique_ptr<Sandbox> make_sandbox(const ProcessRunner::Options& options) {
     if (!options.setup.has_sandbox()) return {};
-    sim::ensure(options.view != nullptr, "an isolated application has a plan for its sandbox");
-    std::vector<std::uint16_t> ports = allowed_ports(options.setup).value();
+    sim::ensure(options.view != nullptr, "a test has a plan for its sandbox");
+    std::vector<std::uint16_t> ports = allowed_ports(options.setup);
     for (const std::string& port : options.setup.relays)
         ports.push_back(static_cast<std::uint16_t>(std::stoul(port)));
     return std::make_unique<Sandbox>(*options.view, ports, [&] { options.attend("the sandbox"); });
@@ -65,16 +59,16 @@ ProcessRunner::ProcessRunner(Options options)
     evaluator_ = options_.setup.is_application()
                      ? application_evaluator(*this, context(), servers_, sandbox_.get())
                      : message_evaluator(*this, context());
-    if (options_.setup.is_application() || sandbox_)
-        options_.attend = [this, attend = options_.attend](std::string_view waiting_for) {
-            if (sandbox_) report_refusals();
-            std::string text = starting_text();
-            const std::string& operation = options_.setup.operation.label;
-            if (text.empty() && !operation.empty() && !calibration_.has_baseline)
-                text = "the baseline of " + operation;
-            if (waiting_for.empty()) waiting_for = "the processes to finish their work";
-            attend(text.empty() ? waiting_for : text);
-        };
+    options_.attend = [this, attend = options_.attend](std::string_view waiting_for) {
+        if (sandbox_) report_refusals();
+        if (!options_.setup.is_application()) return attend(waiting_for);
+        std::string text = starting_text();
+        const std::string& operation = options_.setup.operation.label;
+        if (text.empty() && !operation.empty() && !calibration_.has_baseline)
+            text = "the baseline of " + operation;
+        if (waiting_for.empty()) waiting_for = "the processes to finish their work";
+        attend(text.empty() ? waiting_for : text);
+    };
     for (model::Server* const broker : servers_.brokers()) {
         if (broker->has_own_clock()) continue;
         const std::string description = broker->inbox()->description();
@@ -362,7 +356,7 @@ Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
         const bool is_silence = std::string_view(error.what()).starts_with("no effect");
         throw NotTestable(error.what(), is_silence ? telling_log(record) : nullptr);
     }
-    other_writes_.find_triggers([&] { options_.attend("psql"); });
+    if (options_.setup.postgres) other_writes_.find_triggers(*servers_.stores().front());
     if (!message_.is_ordered() && !record.order.empty())
         set_order_aside(expected(), options_.setup.claims, record);
     calibration_.has_baseline = true;

@@ -28,7 +28,7 @@ public:
         std::filesystem::path folder = {};
         /// Called all the time, with what the runner is waiting for. It may throw.
         std::function<void(std::string_view waiting_for)> attend = [](std::string_view) {};
-        /// Null unless the test has a sandbox.
+        /// Null with --no-isolation.
         std::shared_ptr<const ViewPlan> view = {};
         /// Hears at once, in the runner's thread, what the sandbox refuses or why a start is
         /// repeated.

@@ -19,10 +19,10 @@ void ProcessRunner::report_refusals() {
     std::vector<Sandbox::Refusal> refusals = sandbox_->take_refusals(is_served);
     for (const std::string& host : network_.take_unserved())
         refusals.push_back({host, PrivateNetwork::refusal_of(host)});
-    for (const auto& [server, text] : refusals) {
-        if (!server.empty()) refused_.insert(server);
+    for (const auto& [target, text, is_file] : refusals) {
+        refused_.insert(target);
         if (text.empty()) continue;
-        if (!server.empty()) seen_.other_servers.insert(server);
+        if (!is_file) seen_.other_servers.insert(target);
         if (other_refusals_.size() < most_refusals && other_refusals_.insert(text).second)
             options_.on_notice("refused", text);
     }
@@ -30,6 +30,9 @@ void ProcessRunner::report_refusals() {
 
 std::set<std::string> ProcessRunner::take_refused() {
     if (sandbox_) sandbox_->forget_refusals();
+    // A service may have tried the port of another before that listened.
+    for (const auto& [service, port] : network_.ports())
+        refused_.erase(Peer{"127.0.0.1", port}.text());
     return std::exchange(refused_, {});
 }
 
@@ -189,10 +192,13 @@ std::vector<std::string> ProcessRunner::notes() const {
     for (const std::string& path : options_.setup.allowed_paths)
         notes.push_back(
             fmt::format("{} gets real writes, and is not restored between trials", path));
-    if (options_.setup.is_application() && options_.setup.is_isolated == false)
-        notes.emplace_back(
-            "the services share this machine's files and network, so they can reach real servers, "
-            "files are not restored, and calls between them are no steps");
+    if (!sandbox_)
+        notes.emplace_back(is_application
+                               ? "the services share this machine's files and network, so they can "
+                                 "reach real servers, files are not restored, and calls between "
+                                 "them are no steps"
+                               : "the workers share this machine's files and network, so they can "
+                                 "reach real servers");
     if (shortcuts_.ignores_sigterm)
         notes.emplace_back("a worker did not exit within 10 s of SIGTERM, and was killed");
     // A note about a consumer comes again for each of its random tags.

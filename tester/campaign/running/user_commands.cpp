@@ -7,7 +7,6 @@
 
 #include "scenarios/json/printable.h"
 #include "tester/messages/statements.h"
-#include "tester/servers/postgres_proxy.h"
 
 namespace redeliver::tester {
 namespace {
@@ -44,7 +43,7 @@ ShellCommand command_for_copies(ShellCommand command, const Topology& topology,
             sandbox->admit(shell, name);
         };
     }
-    add_unset_variables(topology.variables, command.environment);
+    topology.add_variables(command.environment);
     return command;
 }
 
@@ -69,8 +68,9 @@ std::vector<Gate::Input> run_set_up(const Setup& setup, const ServerSet& servers
     gate.record_input(client);
     Child::Command shell = pool.command_for({"/bin/sh", "-c", setup.set_up.value()}, client,
                                             fence.get(), servers.entry(), {});
+    shell.name = log->worker();
     pool.network().admit(client, shell);
-    add_unset_variables(pool.topology().variables, shell.environment);
+    pool.topology().add_variables(shell.environment);
     Child command(shell);
     const auto timeout =
         std::max(timing::set_up_timeout, setup.start_timeout.value_or(timing::set_up_timeout));
@@ -105,14 +105,8 @@ std::vector<Gate::Input> run_set_up(const Setup& setup, const ServerSet& servers
 std::optional<ShellCommand> effects_command(const Setup& setup, const Topology& topology,
                                             const ServerSet& servers, const Sandbox* sandbox) {
     if (!setup.effects) return {};
-    ShellCommand command = {.text = *setup.effects};
-    if (setup.postgres && servers.stores().empty()) {
-        const DatabaseAddress database(*setup.postgres);
-        command.environment = database.environment();
-        if (is_query(command.text)) command = command_of_query(command.text, database);
-    }
-    command.name = "the --effects command";
-    return command_for_copies(std::move(command), topology, servers, sandbox);
+    return command_for_copies({.text = *setup.effects, .name = "the --effects command"}, topology,
+                              servers, sandbox);
 }
 
 std::vector<ApplicationResult::FailedCheck> run_user_checks(const TrialContext& context,

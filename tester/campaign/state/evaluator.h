@@ -37,7 +37,7 @@ public:
     virtual void discard_processes() = 0;
     /// Whether redeliver's handling of time has spoilt a trial, so that all begins again.
     virtual bool must_repeat() const = 0;
-    /// The hosts and sockets to which connections were refused since the last call.
+    /// The hosts, sockets and files that the sandbox has refused since the last call.
     virtual std::set<std::string> take_refused() = 0;
     /// Changes `Setup::operation`.
     virtual void aim_at(const FlowOperation& operation) = 0;
@@ -105,6 +105,9 @@ std::unique_ptr<Evaluator> application_evaluator(TrialHost& host, const TrialCon
 
 /// Throws unless a trial without faults has run to its end.
 void refuse_broken_baseline(const Record& record);
+/// Throws if the sandbox has refused anything since the last `take_refused`, unless --ignore names
+/// it. The record is that of a baseline, which may then show only how an error is handled.
+void check_refusals(TrialHost& host, const Setup& setup, const Record& record);
 /// The log that is most likely to explain a failed trial.
 std::shared_ptr<const WorkerLog> telling_log(const Record& record);
 
