@@ -111,7 +111,7 @@ void write_file(const std::filesystem::path& path, std::string_view text, Reader
     if (!file.is_open()) throw OutputError("cannot write " + path.string(), errno);
     Aside aside{name};
     Output output(file.number(), path.string());
-    output.print(text);
+    path.extension() == ".gz" ? output.print_bytes(text) : output.print(text);
     output.flush();
     const ::mode_t mode = readers == Readers::owner ? 0600 : 0644;
     if (::fchmod(file.number(), mode) != 0 || file.close() != 0)

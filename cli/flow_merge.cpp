@@ -90,7 +90,6 @@ ExitCode merge_flows(const std::vector<std::filesystem::path>& files, const Merg
         if (!exists(folder / tester::evidence_file_name)) continue;
         tester::StoredRun& run =
             runs.emplace_back(tester::read_evidence_file(folder / tester::evidence_file_name));
-        restore_commands(run.setup, folder);
         result = tester::review(run, known);
         test.command = run.command;
         test.setup = run.setup;

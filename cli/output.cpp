@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cli/errors.h"
+#include "cli/output_secrets.h"
 
 namespace redeliver::cli {
 
@@ -18,8 +19,10 @@ constexpr std::size_t most_kept = 1u << 16;
 Output::Output(int descriptor, std::string name)
     : descriptor_(descriptor), name_(std::move(name)) {}
 
-void Output::print(std::string_view text) {
-    kept_.append(text);
+void Output::print(std::string_view text) { print_bytes(output_secrets().masked(text)); }
+
+void Output::print_bytes(std::string_view bytes) {
+    kept_.append(bytes);
     if (kept_.size() >= most_kept) flush();
 }
 

@@ -14,8 +14,10 @@ public:
     Output(const Output&) = delete;
     Output& operator=(const Output&) = delete;
 
-    /// May keep the text for a while.
+    /// Masks the `output_secrets`, and may keep the text for a while.
     void print(std::string_view text);
+    /// For compressed data, which was masked before.
+    void print_bytes(std::string_view bytes);
     /// Returns once the system has taken everything.
     void flush();
 

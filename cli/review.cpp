@@ -11,6 +11,7 @@
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/help.h"
+#include "cli/output_secrets.h"
 #include "cli/review_dialog.h"
 #include "cli/test.h"
 #include "reports/tester/summary.h"
@@ -20,8 +21,7 @@
 #include "tester/campaign/result/review.h"
 #include "tester/causes/cause_table.h"
 #include "tester/evidence/evidence_file.h"
-#include "tester/evidence/secrets.h"
-#include "tester/topology/case.h"
+#include "tester/topology/given_secrets.h"
 #include "tester/topology/worker_file.h"
 
 namespace redeliver::cli {
@@ -75,10 +75,6 @@ fs::path evidence_path(const ReviewOptions& options) {
                     tester::evidence_file_name, source.string()));
 }
 
-bool has_hidden_secret(const std::string* command) {
-    return command->find(tester::secret_prefix) != std::string::npos;
-}
-
 /// Rebuilds the test options of a stored run. Its worker file and --accept file are read in their
 /// current state, so that edits since the run take effect.
 TestOptions present_options(const ReviewOptions& typed, const fs::path& folder,
@@ -100,7 +96,6 @@ TestOptions present_options(const ReviewOptions& typed, const fs::path& folder,
         listed = stored.known;
     }
     ignored.insert(ignored.end(), typed.ignored.begin(), typed.ignored.end());
-    restore_commands(run.setup, folder);
     TestOptions options = {.command = run.command,
                            .setup = run.setup,
                            .shard = run.shard,
@@ -205,25 +200,6 @@ ExitCode review_flows(const ReviewOptions& options, const fs::path& file, Stream
 
 }  // namespace
 
-void restore_commands(tester::Setup& setup, const fs::path& folder) {
-    const std::vector<std::string*> hidden = commands_of(setup);
-    std::error_code error;
-    for (const fs::directory_entry& entry : fs::directory_iterator(folder, error)) try {
-            if (std::ranges::none_of(hidden, has_hidden_secret)) return;
-            if (entry.path().extension() != ".json" || !entry.is_regular_file(error)) continue;
-            tester::Setup other = tester::read_case(read_file(entry.path()), entry.path()).setup;
-            const std::vector<std::string*> plain = commands_of(other);
-            const auto fits = [](const std::string* from, const std::string* to) {
-                return tester::may_be_hidden_as(*from, *to);
-            };
-            if (!std::ranges::equal(plain, hidden, fits)) continue;
-            for (std::size_t i = 0; i < plain.size(); ++i) *hidden[i] = *plain[i];
-        } catch (const std::runtime_error&) {
-            // This JSON file is not a case.
-            continue;
-        }
-}
-
 void add_review_syntax(Syntax command, ReviewOptions& options) {
     command.option("folder", "DIR", options.source, "the output folder of the test (default: out)");
     command.option("--ignore", "NAME", options.ignored,
@@ -244,6 +220,8 @@ ExitCode review(const ReviewOptions& options, Streams& streams) {
         streams.out.print((options.lists_rules ? rules_text : causes_text)(options, streams.look));
         return ExitCode::as_expected;
     }
+    // Older evidence has secrets that were not recognised then.
+    output_secrets() = tester::given_secrets({});
     const fs::path survey = fs::path(options.source.value_or("out")) / tester::survey_file_name;
     if (std::error_code error; fs::exists(survey, error))
         return review_flows(options, survey, streams);
@@ -256,11 +234,6 @@ ExitCode review(const ReviewOptions& options, Streams& streams) {
         const bool asks = can_ask(options);
         tester::Result result = asks ? judge_in_dialog(test, run, streams) : judge_again(test, run);
         if (!asks) explain_how_to_accept(test, result);
-        if (!result.campaign.value().findings.empty() &&
-            std::ranges::any_of(commands_of(run.setup), has_hidden_secret))
-            result.summary.notes.emplace_back(
-                "the cases have checksums in place of the secrets in your commands: put those back "
-                "before a replay");
         streams.typed = run.typed;
         return report_review(test, result, streams);
     } catch (const std::out_of_range&) {

@@ -34,8 +34,4 @@ void add_review_syntax(Syntax command, ReviewOptions& options);
 /// without starting any worker.
 ExitCode review(const ReviewOptions& options, Streams& streams);
 
-/// The evidence hides the secrets in the commands of `setup`, but a case needs the real commands to
-/// be replayed. Restores them from a case file that the original run wrote into `folder`.
-void restore_commands(tester::Setup& setup, const std::filesystem::path& folder);
-
 }  // namespace redeliver::cli

@@ -28,6 +28,7 @@
 #include "tester/servers/database_address.h"
 #include "tester/topology/application.h"
 #include "tester/topology/built_in.h"
+#include "tester/topology/given_secrets.h"
 #include "tester/topology/worker_file.h"
 
 namespace redeliver::cli {
@@ -51,6 +52,7 @@ public:
         : options_(options), result_(result), files_(files), streams_(streams), display_(display) {}
 
     ExitCode write() {
+        learn_secrets_of(result_);
         const ExitCode code = write_and_choose_code();
         if (const char* const folder = std::getenv("REDELIVER_RUN_LOG")) log_run(folder, code);
         return code;
@@ -139,7 +141,7 @@ private:
                 .command = options_.command,
                 .setup = options_.setup,
                 .folder = std::filesystem::path(files_.folder()) / folder_of(survey, i),
-                .variables = options_.variables};
+                .worker_file = options_.worker_file};
             if (!own.campaign) continue;
             const WorkerFiles files(options, files_);
             TestReport report(options, own, files, streams_, display_);
@@ -237,7 +239,7 @@ private:
     /// Writes the evidence file for `redeliver review`. The verdict does not depend on it, so a
     /// write error only becomes a note.
     void keep_evidence(const tester::StoredRun& run) try {
-        write_evidence_file(run, options_, typed_without_password(), files_.folder());
+        write_evidence_file(run, typed_without_password(), files_.folder());
     } catch (const std::exception& error) {
         words_.notes.push_back(
             fmt::format("the evidence for a review is missing: {}", error.what()));
@@ -335,6 +337,11 @@ ExitCode test(const TestOptions& options, Streams& streams) {
     TestDisplay display(options, streams, [&](const auto& so_far) { checkpoint.save(so_far); });
     if (const std::string risks = isolation_warning(options.setup); !risks.empty())
         display.warn("warning", risks);
+    for (const std::string& name : missing_secrets(options))
+        display.warn("warning",
+                     fmt::format("the commands have a mark in place of the secret {0}: set the "
+                                 "variable {0}{1}",
+                                 name, options.replayed ? ", or add the test's worker file" : ""));
     const tester::Topology topology = topology_of(options);
     if (!options.replayed) checkpoint.begin();
     std::optional<tester::Result> result;

@@ -6,14 +6,18 @@
 #include <algorithm>
 #include <filesystem>
 #include <stdexcept>
+#include <utility>
 
 #include "cli/compose_draft.h"
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/help.h"
+#include "cli/output_secrets.h"
 #include "tester/compose/files.h"
 #include "tester/history/fault.h"
+#include "tester/topology/application.h"
 #include "tester/topology/case.h"
+#include "tester/topology/given_secrets.h"
 #include "tester/topology/worker_file.h"
 
 namespace redeliver::cli {
@@ -83,6 +87,10 @@ void TestArguments::take_command(std::vector<std::string>& words) {
 TestOptions TestArguments::options() const try {
     if (slots_.at("--schema").is_given) return {.prints_schema = true};
     TestOptions options;
+    // An error message may quote any of the arguments.
+    output_secrets() = tester::given_secrets({.command = worker_});
+    for (const auto& [flag, values] : typed())
+        for (const std::string& value : values) output_secrets().add_command(value);
     if (!files_.empty()) {
         // Reports print fault names with spaces, so users may type `--only killed before`. The
         // second word is then parsed as a file. Suggest the spelling with hyphens.
@@ -101,15 +109,19 @@ TestOptions TestArguments::options() const try {
                             "after --, such as: redeliver test -- python3 worker.py",
                             files_.front()));
         options = tester::read_worker_file(read_file(files_.front()), files_.front());
+        options.worker_file = files_.front();
         if (!typed().contains("--ignore")) options.ignore_file = files_.front();
     }
     if (const auto& file = slots_.at("--case").text) {
         options.replayed = tester::read_case(read_file(*file), *file);
-        options.setup = options.replayed->setup;
+        tester::Setup of_file = std::exchange(options.setup, options.replayed->setup);
+        read_procfile(of_file, read_file);
+        take_commands_from(std::move(of_file), options.setup);
     }
     add_typed(options);
     advise_on_compose(compose_files_, options);
     prepare_for_run(options, read_file, typed().contains("--patience"));
+    output_secrets() = tester::given_secrets(options);
     return options;
 } catch (const std::invalid_argument& error) {
     throw UsageError(error.what());

@@ -19,7 +19,8 @@ TestCheckpoint::TestCheckpoint(const TestOptions& options, const WorkerFiles& fi
       typed_(std::move(typed)),
       own_options_{.command = options.command,
                    .setup = options.setup,
-                   .folder = fs::path(files.folder()) / checkpoint_folder} {}
+                   .folder = fs::path(files.folder()) / checkpoint_folder,
+                   .worker_file = options.worker_file} {}
 
 void TestCheckpoint::begin() {
     // Replace the index page first, because the old one links to the files that are removed next.
@@ -48,7 +49,7 @@ void TestCheckpoint::save_evidence(const tester::Result& result, const fs::path&
     const tester::Moment began = tester::real_now();
     const bool may_wait = result.summary.stopped == tester::not_ended && began < next_evidence_;
     if (!result.stored || may_wait || !saved_evidence_.insert(result.stored).second) return;
-    write_evidence_file(*result.stored, options_, typed_, folder);
+    write_evidence_file(*result.stored, typed_, folder);
     // Large evidence is rewritten so seldom that this takes a hundredth of the run.
     constexpr int pause_factor = 100;
     constexpr std::chrono::milliseconds noticeable(200);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "cli/interruption.h"
+#include "cli/output_secrets.h"
 #include "cli/test.h"
 #include "cli/test_progress.h"
 #include "reports/tester/application_words.h"
@@ -27,14 +28,19 @@ public:
     TestDisplay(const TestOptions& options, Streams& streams, Save save = {})
         : options_(options), streams_(streams), progress_(streams), save_(std::move(save)) {}
 
-    void on_checkpoint(const tester::Result& so_far) override { save_(so_far); }
+    void on_checkpoint(const tester::Result& so_far) override {
+        learn_secrets_of(so_far);
+        save_(so_far);
+    }
 
     void attend(std::string_view waiting_for) override {
         if (Interruption::has_come()) throw tester::Interrupted();
         progress_.show(waiting_for);
     }
 
-    void on_notice(std::string_view label, const std::string& text) override { warn(label, text); }
+    void on_notice(std::string_view label, const std::string& text) override {
+        warn(label, masked_program_text(text));
+    }
 
     void on_survey(const tester::FlowSurvey& survey) override {
         if (options_.is_json) return;
@@ -57,6 +63,7 @@ public:
     }
 
     void on_first_trial(const tester::Record& first, const tester::Result& so_far) override {
+        output_secrets().learn_from(first);
         setup_ = so_far.setup;
         if (options_.is_json) return;
         if (!operation_.empty() && !options_.is_verbose)
@@ -87,6 +94,7 @@ public:
     /// trials run.
     void on_confirmed(const tester::Finding& finding, double seconds) override {
         if (options_.is_json || std::exchange(has_first_, true)) return;
+        output_secrets().learn_from(finding.record);
         const std::uint32_t message = finding.breach.message;
         const std::string key =
             message == 0 || setup_.has_own_work() ? "" : shown_key(setup_, message) + " ";

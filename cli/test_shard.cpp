@@ -7,6 +7,7 @@
 #include <map>
 
 #include "cli/files.h"
+#include "cli/output_secrets.h"
 #include "cli/shard.h"
 #include "reports/tester/shard_file.h"
 #include "reports/text/words.h"
@@ -16,7 +17,7 @@ namespace redeliver::cli {
 namespace {
 
 /// Returns a checksum for each option, with which `merge` verifies that all shards ran the same
-/// test. Database passwords and the content of --env-file are left out, because they may differ
+/// test. Secrets and the content of --env-file are left out, because they may differ
 /// between machines.
 std::map<std::string, std::string> option_checksums(const TestOptions& options) {
     // These options may differ between shards: they change neither the plan nor a trial's verdict.
@@ -31,7 +32,8 @@ std::map<std::string, std::string> option_checksums(const TestOptions& options) 
     values["kinds of fault"] = std::to_string(options.fault_generation);
     if (options.setup.definitions) values["--definitions"] = options.definitions_text;
     if (options.setup.answers) values["--answers"] = read_file(*options.setup.answers);
-    for (auto& [name, value] : values) value = reports::shard_checksum(value);
+    for (auto& [name, value] : values)
+        value = reports::shard_checksum(output_secrets().masked(value));
     return values;
 }
 
@@ -91,10 +93,12 @@ void write_test_shard(const TestOptions& options, const reports::WorkerRun& run,
     for (reports::FindingReport& told : shard.findings) list_finding_files(told, shard);
     for (reports::FindingReport& told : shard.examples) list_finding_files(told, shard);
     const std::filesystem::path folder = std::filesystem::absolute(run.folder);
-    const std::string texts = write_shard_texts(shard);
+    // The checksums must be those of the masked texts.
+    const auto mask = [](std::string_view text) { return output_secrets().masked(text); };
+    const std::string texts = mask(write_shard_texts(shard));
     shard.files[std::string(shard_texts_name)] = reports::shard_checksum(texts);
     write_file(folder / shard_texts_name, texts);
-    write_file(folder / shard_file_name, write_shard_file(shard));
+    write_file(folder / shard_file_name, write_shard_file(shard, mask));
 }
 
 void write_survey_file(const TestOptions& options, const tester::FlowSurvey& survey,

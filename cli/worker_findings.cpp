@@ -7,6 +7,7 @@
 
 #include "cli/earlier_reports.h"
 #include "cli/files.h"
+#include "cli/output_secrets.h"
 #include "cli/test_shard.h"
 #include "reports/exports/exports.h"
 #include "reports/tester/worker_trace.h"
@@ -16,6 +17,7 @@
 #include "scenarios/json/printable.h"
 #include "tester/evidence/evidence_file.h"
 #include "tester/topology/case.h"
+#include "tester/topology/given_secrets.h"
 
 namespace redeliver::cli {
 namespace {
@@ -43,7 +45,8 @@ std::vector<std::string> write_logs(const WorkerFiles::Logs& logs, const fs::pat
         if (name.find("--publish") != std::string::npos) name = "publish";
         if (name.find("--set-up") != std::string::npos) name = "set-up";
         const auto [text, is_first] = texts.emplace(name, "");
-        text->second += (is_first ? "" : "[redeliver starts it again]\n") + log->text();
+        text->second +=
+            (is_first ? "" : "[redeliver starts it again]\n") + masked_program_text(log->text());
     }
     std::vector<std::string> paths;
     for (const auto& [name, text] : texts) {
@@ -55,8 +58,7 @@ std::vector<std::string> write_logs(const WorkerFiles::Logs& logs, const fs::pat
 
 }  // namespace
 
-void write_evidence_file(tester::StoredRun run, const TestOptions& options,
-                         const std::string& typed, const fs::path& folder) {
+void write_evidence_file(tester::StoredRun run, const std::string& typed, const fs::path& folder) {
     run.typed = typed;
     // Store the paths relative to the output folder, because a review may run in another working
     // directory or checkout.
@@ -64,7 +66,7 @@ void write_evidence_file(tester::StoredRun run, const TestOptions& options,
         if (file->has_value())
             *file = fs::proximate(fs::absolute(file->value()), fs::absolute(folder)).string();
     write_file(fs::absolute(folder) / tester::evidence_file_name,
-               write_evidence(run, options.variables));
+               write_evidence(run, output_secrets()));
 }
 
 WorkerFiles::WorkerFiles(const TestOptions& options, Use use)
@@ -120,7 +122,8 @@ reports::FindingReport WorkerFiles::keep(const tester::Finding& finding,
         // copies that the original run made.
         if (!are_for_review()) fs::remove_all(copies, ignored);
         for (const auto& [path, bytes] : application->files)
-            write_file(fs::absolute(copies) += path, bytes);
+            write_file(fs::absolute(copies) += output_secrets().masked(path),
+                       masked_program_text(bytes));
         if (fs::exists(copies, ignored)) told.files = copies;
     }
     return told;
@@ -194,7 +197,15 @@ reports::FindingReport WorkerFiles::copy_trial(const ShardFinding& finding, std:
 }
 
 std::string WorkerFiles::replay_line(const std::string& case_file) const {
+    // The case has only marks for the secrets in the worker file's commands.
+    tester::Setup setup = options_.setup;
+    const auto has_secret = [](const std::string* command) {
+        return output_secrets().masked(*command) != *command;
+    };
+    const bool needs_file =
+        options_.worker_file && std::ranges::any_of(commands_of(setup), has_secret);
     return "redeliver test --case " + one_line_word(case_file) +
+           (needs_file ? " " + one_line_word(options_.worker_file.value_or("")) : "") +
            (options_.command.empty() ? "" : " -- " + worker_line());
 }
 

@@ -21,8 +21,8 @@ struct ShardFinding {
 
 /// Writes the evidence file that `redeliver review` reads. `typed` is the command line. Throws
 /// OutputError.
-void write_evidence_file(tester::StoredRun run, const TestOptions& options,
-                         const std::string& typed, const std::filesystem::path& folder);
+void write_evidence_file(tester::StoredRun run, const std::string& typed,
+                         const std::filesystem::path& folder);
 
 /// The files of one run of `redeliver test` in its output folder.
 class WorkerFiles {

@@ -151,7 +151,9 @@ add_folder_library(tester
         evidence/evidence_reader.cpp
         evidence/evidence_writer.cpp
         evidence/older_steps.cpp
+        evidence/secret_names.cpp
         evidence/secrets.cpp
+        evidence/text_replacer.cpp
         flows/candidates.cpp
         flows/flow_tap.cpp
         flows/http_call.cpp
@@ -263,6 +265,7 @@ add_folder_library(tester
         topology/case.cpp
         topology/env_file.cpp
         topology/fault_choice.cpp
+        topology/given_secrets.cpp
         topology/hosts.cpp
         topology/option_table.cpp
         topology/option_values.cpp

@@ -389,11 +389,13 @@ std::string shard_checksum(std::string_view bytes) {
                        ::crc32_z(0, reinterpret_cast<const Bytef*>(bytes.data()), bytes.size()));
 }
 
-std::string write_shard_file(StoredShard shard) {
+std::string write_shard_file(StoredShard shard,
+                             const std::function<std::string(std::string_view)>& mask) {
     Json document = encoded(shard_format::ShardFile{shard});
-    document.add("checksum",
-                 shard_checksum(print(scenarios::json::parse(document.text(), "the shard file"))));
-    return json_text(document);
+    document.add(
+        "checksum",
+        shard_checksum(print(scenarios::json::parse(mask(document.text()), "the shard file"))));
+    return mask(json_text(document));
 }
 
 std::string write_shard_texts(StoredShard shard) {

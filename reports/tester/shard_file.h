@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -41,7 +42,9 @@ struct StoredShard {
 /// A CRC-32 as eight hexadecimal digits. It detects accidental damage, not tampering.
 std::string shard_checksum(std::string_view bytes);
 
-std::string write_shard_file(StoredShard shard);
+/// `mask` changes the JSON before its checksum is taken.
+std::string write_shard_file(StoredShard shard,
+                             const std::function<std::string(std::string_view)>& mask);
 std::string write_shard_texts(StoredShard shard);
 
 // Both throw scenarios::BadInput.

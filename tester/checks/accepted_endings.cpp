@@ -12,6 +12,7 @@
 #include "tester/endings/job_libraries.h"
 #include "tester/endings/matching.h"
 #include "tester/endings/values.h"
+#include "tester/evidence/secrets.h"
 
 namespace redeliver::tester {
 namespace {
@@ -112,7 +113,8 @@ bool is_near(std::string_view accepted, std::string found) {
            std::string_view(unit, accepted_end) == std::string_view(found_unit, found_end);
 }
 
-bool fits_glob(std::string pattern, const std::string& found) {
+bool fits_glob(const std::string& written, const std::string& found) {
+    std::string pattern = with_secrets_as_stars(written);
     for (std::size_t at = 0; (at = pattern.find(secret_mark, at)) != std::string::npos;)
         pattern.replace(at, secret_mark.size(), "*");
     std::string glob;
@@ -122,7 +124,7 @@ bool fits_glob(std::string pattern, const std::string& found) {
 
 bool covers_exact_value(const std::string& accepted, const std::string& found) {
     // Stored evidence no longer has the password that the file may have.
-    const bool has_secret = found.find(secret_mark) != std::string::npos;
+    const bool has_secret = found.contains(secret_mark) || !secret_names_in(found).empty();
     return accepted == found || is_near(accepted, found) || fits_glob(accepted, found) ||
            (has_secret && fits_glob(found, accepted));
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "tester/campaign/result/stored_run.h"
+#include "tester/evidence/secrets.h"
 
 namespace redeliver::tester {
 
@@ -15,15 +16,12 @@ inline constexpr std::uint32_t evidence_version = 7;
 inline constexpr std::size_t most_evidence_bytes = std::size_t{512} << 20U;
 inline constexpr std::size_t most_trial_bytes = std::size_t{64} << 20U;
 
-/// The compressed file. The variables are not stored, but may name secrets that are elsewhere in
-/// the run. Throws std::length_error past a limit.
-std::string write_evidence(const StoredRun& run, const std::vector<EnvVariable>& variables);
+/// The compressed file, without these secrets and without those that the trials show. Throws
+/// std::length_error past a limit.
+std::string write_evidence(const StoredRun& run, Secrets secrets);
 
 /// Both throw scenarios::BadInput. The first also reads a file that was unpacked.
 StoredRun read_evidence_file(const std::string& path);
 StoredRun read_evidence(std::string_view lines, const std::string& file);
-
-/// The options that may hold secrets.
-std::vector<std::string*> commands_of(Setup& setup);
 
 }  // namespace redeliver::tester

@@ -9,7 +9,6 @@
 #include "scenarios/json/printable.h"
 #include "tester/evidence/evidence_file.h"
 #include "tester/evidence/members.h"
-#include "tester/evidence/secrets.h"
 #include "tester/topology/case.h"
 #include "tester/verdict/verdicts.h"
 
@@ -30,6 +29,7 @@ public:
         for (const Observation& trial : run.evidence->trials()) {
             secrets_.set_request_key(trial.writes().key);
             has_page_ = trial.plan.confirms;
+            if (pass_ == Pass::learn) secrets_.learn_from(trial.record);
             add_line(trial);
         }
         return std::move(out_);
@@ -97,13 +97,20 @@ private:
         out_ += '"';
     }
 
+    /// The name of a step, a place or a column may have a secret too, as a webhook's path has.
+    void write_name(const std::string& name) {
+        if (pass_ == Pass::write) write_text(secrets_.masked(name));
+    }
+
     std::string hidden(std::string_view name, const std::string& text) {
-        if (pass_ == Pass::write) return secrets_.hidden(name, text);
+        if (pass_ == Pass::write) return secrets_.masked_data(name, text);
         secrets_.learn(name, text);
         return text;
     }
 
-    void write(const std::string& text) { write_text(is_data_ ? hidden(cell_name_, text) : text); }
+    void write(const std::string& text) {
+        is_data_ ? write_text(hidden(cell_name_, text)) : write_name(text);
+    }
     void write(std::string_view text) { write_text(text); }
     void write(Fault fault) { write_text(fault.name); }
     void write(TimeOfDay time) { write(std::chrono::nanoseconds(time.time_since_epoch())); }
@@ -119,10 +126,8 @@ private:
 
     /// As a case, which already leaves out the passwords of databases.
     void write(const Setup& setup) {
-        Case recorded = {.setup = setup, .fault = {}, .breach = {}};
-        for (std::string* const command : commands_of(recorded.setup))
-            *command = hidden("", *command);
-        out_ += replaced(write_case(recorded), "\n", "");
+        const std::string text = write_case({.setup = setup, .fault = {}, .breach = {}});
+        out_ += replaced(secrets_.masked(text), "\n", "");
     }
 
     /// The first time with a number, and then only the number.
@@ -157,7 +162,7 @@ private:
             out_ += '{';
             for (const auto& [name, value] : item) {
                 cell_name_ = plain_columns_.contains(name) ? "" : std::string_view(name);
-                write_text(name);
+                write_name(name);
                 out_ += ':';
                 write(value);
                 out_ += ',';
@@ -198,16 +203,17 @@ std::set<std::string> hash_columns(const StoredRun& run) {
 }
 
 /// For each trial of the campaign, the tables that differ.
-std::set<std::pair<TrialId, std::string>> violations_in(const StoredRun& run) {
+std::set<std::pair<TrialId, std::string>> violations_in(const StoredRun& run,
+                                                        const Secrets& secrets) {
     const Verdicts verdicts(*run.evidence, run.setup);
     std::set<std::pair<TrialId, std::string>> all;
     for (const TrialId id : run.campaign) {
         const Observation& trial = run.evidence->at(id);
         const Record record = verdicts.assessed(trial.plan, trial.record);
         for (const Assumption& each : record.application.value().assumptions)
-            all.emplace(id, each.claim);
+            all.emplace(id, secrets.masked(each.claim));
         for (const RowDifference& row : ending_in(record).rows)
-            if (row.how != RowDifference::How::same) all.emplace(id, row.table);
+            if (row.how != RowDifference::How::same) all.emplace(id, secrets.masked(row.table));
     }
     return all;
 }
@@ -232,22 +238,7 @@ std::string gzipped(std::string text) {
 
 }  // namespace
 
-std::vector<std::string*> commands_of(Setup& setup) {
-    std::vector<std::string*> all = {&setup.message};
-    for (std::vector<std::string>* const list :
-         {&setup.services, &setup.requests, &setup.checks, &setup.flows})
-        for (std::string& each : *list) all.push_back(&each);
-    for (std::optional<std::string>* const each :
-         {&setup.set_up, &setup.prepare, &setup.publish, &setup.effects, &setup.answer})
-        if (each->has_value()) all.push_back(&each->value());
-    return all;
-}
-
-std::string write_evidence(const StoredRun& run, const std::vector<EnvVariable>& variables) {
-    Secrets secrets;
-    for (const EnvVariable& variable : variables) secrets.learn(variable.name, variable.value);
-    for (const auto& url : {run.setup.postgres, run.setup.mysql, run.setup.mongodb})
-        secrets.learn("", url.value_or(""));
+std::string write_evidence(const StoredRun& run, Secrets secrets) {
     ApplicationFacts facts = run.evidence->facts;
     const auto lines = [&, plain = hash_columns(run)](EvidenceEncoder::Pass pass) {
         return EvidenceEncoder(secrets, plain, pass).lines_of(run, facts);
@@ -256,8 +247,9 @@ std::string write_evidence(const StoredRun& run, const std::vector<EnvVariable>&
     std::string text = lines(EvidenceEncoder::Pass::write);
     // A checksum keeps only equality, so a number or a time under such a name may compare
     // differently.
-    if (text.find(secret_prefix) != std::string::npos &&
-        violations_in(read_evidence(text, "the new evidence")) != violations_in(run)) {
+    if ((text.contains(secret_prefix) || !secret_names_in(text).empty()) &&
+        violations_in(read_evidence(text, "the new evidence"), secrets) !=
+            violations_in(run, secrets)) {
         facts.own_failures.insert(
             "the verdict depends on a secret, which the evidence does not have");
         text = lines(EvidenceEncoder::Pass::write);

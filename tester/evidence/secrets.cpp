@@ -1,211 +1,273 @@
 #include "tester/evidence/secrets.h"
 
 #include <fnmatch.h>
+
 #include <algorithm>
-#include <array>
 #include <random>
 
+#include <fmt/format.h>
+#include <boost/algorithm/hex.hpp>
+
+#include "model/sqs/wire/encoding.h"
 #include "sim/ascii.h"
 #include "tester/endings/hashes.h"
 #include "tester/endings/values.h"
+#include "tester/history/record.h"
 #include "tester/messages/decoding.h"
+#include "tester/messages/placeholders.h"
 
 namespace redeliver::tester {
 namespace {
 
 constexpr std::size_t checksum_digits = 20;
+constexpr std::string_view mark_start = "{secret-";
 /// A shorter secret is replaced only where it has a name, because it is a part of many other texts.
 constexpr std::size_t shortest_known = 6;
 
-/// In any case.
-bool ends_with_any(std::string_view text, std::initializer_list<std::string_view> words) {
-    return std::ranges::any_of(words, [&](std::string_view word) {
-        return text.size() >= word.size() &&
-               std::ranges::equal(text.substr(text.size() - word.size()), word, {},
-                                  sim::lower_letter);
-    });
+std::string mark_with_name(std::string_view name) {
+    return fmt::format("{}{}}}", mark_start, name);
 }
 
-/// `access_token` and `accessToken` are the same name.
-bool names_password(std::string_view name) {
-    constexpr std::size_t longest = 24;
-    std::string letters(name.substr(name.size() - std::min(name.size(), longest)));
-    std::erase(letters, '_');
-    return ends_with_any(name, {"_pwd", "_pass"}) ||
-           ends_with_any(letters, {"password", "password1", "password2", "passwd", "passphrase",
-                                   "secret", "secretkey", "accesskey", "apikey", "accesstoken",
-                                   "apitoken", "authtoken", "refreshtoken", "sessiontoken"});
+/// The size of the mark or the checksum at the start of the text, or 0.
+std::size_t mark_size(std::string_view text) {
+    if (text.starts_with(secret_prefix))
+        return std::min(secret_prefix.size() + checksum_digits, text.size());
+    if (!text.starts_with(mark_start)) return 0;
+    const std::size_t end =
+        text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_", mark_start.size());
+    return end != std::string_view::npos && text[end] == '}' ? end + 1 : 0;
 }
 
-/// A header, whose value may have blanks.
-bool names_credential(std::string_view name) {
-    return ends_with_any(
-        name, {"authorization", "cookie", "api-key", "subscription-key", "-token", "-auth"});
-}
-
-bool is_no_secret(std::string_view value) {
-    constexpr std::array<std::string_view, 9> flags = {"",  "NULL", "null", "true", "false",
-                                                       "t", "f",    "0",    "1"};
-    // `$PASSWORD`, `${TOKEN}` and `$1` are only names.
-    const std::string_view last = value.substr(value.rfind(' ') + 1);
-    const bool is_variable = last.starts_with('$') &&
-                             last.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_{}", 1) ==
-                                 std::string_view::npos;
-    return is_variable || std::ranges::count(flags, value) > 0;
-}
-
-/// The value at the start of the text: up to its closing quote, or else up to one of `ends`.
-std::string_view value_at_start(std::string_view text, std::string_view ends) {
-    text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
-    for (const std::string_view quote : {"\\\"", "\"", "'"}) {
-        if (!text.starts_with(quote)) continue;
-        text.remove_prefix(quote.size());
-        std::size_t end = 0;
-        while (end < text.size() && text[end] != '\n' && !text.substr(end).starts_with(quote))
-            end += text[end] == '\\' ? 2U : 1U;
-        return text.substr(0, end);
+/// What the secret looks like in hexadecimal, and inside a longer text in base64.
+std::vector<std::string> encodings_of(const std::string& secret) {
+    std::vector<std::string> all = {boost::algorithm::hex(secret),
+                                    boost::algorithm::hex_lower(secret)};
+    for (std::size_t offset = 0; offset < 3; ++offset) {
+        const std::string whole = model::sqs::wire::to_base64(std::string(offset, ' ') + secret);
+        // The digits at both ends also have bits of the bytes around the secret.
+        const std::size_t first = (8 * offset + 5) / 6;
+        std::string digits = whole.substr(first, 8 * (offset + secret.size()) / 6 - first);
+        all.push_back(digits);
+        std::ranges::replace(digits, '+', '-');
+        std::ranges::replace(digits, '/', '_');
+        all.push_back(std::move(digits));
     }
-    return text.substr(0, text.find_first_of(ends));
+    return all;
 }
 
-/// The secret that follows the blank, colon or equals sign at this position, if any.
-std::string_view secret_after(std::string_view text, std::size_t at) {
-    constexpr std::string_view word_ends = " \t\r\n\"'\\&,;)";
-    const std::string_view rest = text.substr(at + 1);
-    const auto after_colon = [](std::string_view login) {
-        const std::size_t colon = login.find(':');
-        return colon == std::string_view::npos ? std::string_view() : login.substr(colon + 1);
-    };
-    std::string_view name = text.substr(0, at);
-    if (text[at] == ' ') {
-        if (ends_with_any(name, {" -u", " --user"}))
-            return after_colon(value_at_start(rest, " \n"));
-        if (ends_with_any(name, {"--password", "bearer"})) return value_at_start(rest, word_ends);
-        if (!ends_with_any(name, {" -b", " --cookie"})) return {};
-        const std::string_view cookie = value_at_start(rest, " \n");
-        // Otherwise it is the name of a file.
-        return cookie.find('=') == std::string_view::npos ? std::string_view() : cookie;
+/// The token of `Bearer TOKEN` or `session=TOKEN` is also in a query or a row.
+std::vector<FoundSecret> tokens_in(const FoundSecret& secret) {
+    std::vector<FoundSecret> tokens;
+    const std::string_view value = secret.value;
+    for (std::size_t at = 0; (at = value.find_first_of(" =", at)) != std::string_view::npos;) {
+        const std::string_view rest = value.substr(++at);
+        const std::string_view token = rest.substr(0, rest.find_first_of(" ;,"));
+        if (token.size() >= shortest_known && (value[at - 1] == '=' || token == rest))
+            tokens.push_back({token, secret.name});
     }
-    if (rest.starts_with("//")) {
-        const std::string_view host = rest.substr(0, rest.find_first_of("/ \n\"", 2));
-        const std::size_t end = host.rfind('@');
-        return end == std::string_view::npos ? std::string_view()
-                                             : after_colon(host.substr(0, end));
-    }
-    name = name.substr(0, name.find_last_not_of(" \"'\\]") + 1);
-    if (names_password(name)) return value_at_start(rest, word_ends);
-    return names_credential(name) ? value_at_start(rest, "\r\n\"'\\") : std::string_view();
+    return tokens;
 }
 
-/// As in `password=x`, `"password": "x"`, `Cookie: x`, `curl -u ann:x` and `amqp://ann:x@host`.
-std::vector<std::string_view> named_secrets_in(std::string_view text) {
-    std::vector<std::string_view> found;
-    for (std::size_t at = 0; (at = text.find_first_of(" :=", at)) != std::string_view::npos;) {
-        const std::string_view secret = secret_after(text, at++);
-        if (secret.empty()) continue;
-        found.push_back(secret);
-        at = static_cast<std::size_t>(secret.end() - text.begin());
-    }
-    return found;
+/// `Bearer` is no part of the secret, so a variable need hold only the token.
+FoundSecret without_scheme(FoundSecret secret) {
+    for (const std::string_view scheme : {"Bearer ", "Basic ", "Token "})
+        if (secret.value.starts_with(scheme) && secret.value.size() > scheme.size()) {
+            secret.lead = scheme;
+            secret.value.remove_prefix(scheme.size());
+        }
+    return secret;
 }
 
 }  // namespace
 
-Secrets::Secrets() {
+Secrets::Secrets(std::string_view own_text) : own_text_(own_text) {
     constexpr int words = 8;
     std::random_device random;
     for (int i = 0; i < words; ++i) key_ += std::to_string(random()) + " ";
 }
 
-std::vector<std::string_view> Secrets::secrets_in(std::string_view name,
-                                                  std::string_view text) const {
-    std::vector<std::string_view> found;
-    // A table may count its cookies.
-    if (names_password(name) || (names_credential(name) && !number_in(text)))
-        found.push_back(text);
-    else
-        found = named_secrets_in(text);
-    std::erase_if(
-        found, [&](std::string_view each) { return is_no_secret(each) || each == request_key_; });
-    return found;
+void Secrets::add_variable(std::string_view name, std::string_view value) {
+    for (const FoundSecret& secret : secrets_in_variable(name, value)) add_given(secret);
+    if (looks_random(value)) random_values_.emplace(value, variable_name(name));
 }
 
-std::string Secrets::checksum(std::string_view secret) const {
-    if (const auto known = known_.find(secret); known != known_.end()) return known->second;
+void Secrets::add_command(std::string_view command) {
+    commands_.append(command).append("\n");
+    for (const FoundSecret& secret : secrets_in_command(command)) add_given(without_scheme(secret));
+}
+
+void Secrets::add_given(const FoundSecret& secret) {
+    if (const auto known = marks_.find(secret.value); known != marks_.end())
+        return add_leads(secret, known->second);
+    std::string name = secret.name;
+    for (int number = 2; !by_name_.emplace(name, secret.value).second; ++number)
+        name = fmt::format("{}_{}", secret.name, number);
+    add(secret, mark_with_name(name));
+}
+
+void Secrets::add_seen(const FoundSecret& secret) {
+    if (secret.value == request_key_ || mark_size(secret.value) > 0) return;
+    const auto variable = random_values_.find(std::string(secret.value));
+    if (variable != random_values_.end()) return add_given({secret.value, variable->second});
+    if (is_distinctive(secret.value) && commands_.contains(secret.value)) return add_given(secret);
+    const std::string mark = mark_of(secret.value);
+    add(secret, mark);
+    if (secret.value.size() >= shortest_known && !is_distinctive(secret.value))
+        in_data_.add({std::string(secret.value), mark});
+}
+
+void Secrets::add(const FoundSecret& secret, const std::string& mark) {
+    add_leads(secret, mark);
+    const std::string value(secret.value);
+    if (!marks_.emplace(value, mark).second || value.size() < shortest_known) return;
+    // A stored hash must still fit the password that was mailed.
+    const std::vector<std::string> from = hashes_of(value);
+    const std::vector<std::string> to = hashes_of(mark);
+    for (std::size_t i = 0; i < from.size(); ++i) everywhere_.add({from[i], to[i]});
+    if (!is_distinctive(value)) return;
+    for (const std::string& plain : {value, percent_decoded(value)}) {
+        if (!is_distinctive(plain)) continue;
+        everywhere_.add({plain, mark});
+        for (std::string& encoded : encodings_of(plain))
+            everywhere_.add({std::move(encoded), mark});
+    }
+}
+
+void Secrets::add_leads(const FoundSecret& secret, const std::string& mark) {
+    if (!sightings_.emplace(secret.name, secret.lead, secret.value).second ||
+        is_distinctive(secret.value))
+        return;
+    std::vector<std::string> leads = {std::string(secret.lead)};
+    // The name of a variable or a column is written before its value in several ways.
+    if (secret.lead.empty())
+        for (const std::string& name : {secret.name, sim::lower_case(secret.name)})
+            for (const char* const separator : {"=", "=\"", " ", ": ", "\": \"", "\", \"", "\",\""})
+                leads.push_back(name + separator);
+    for (const std::string& lead : leads)
+        if (!lead.empty() && !own_text_.contains(lead + std::string(secret.value)))
+            everywhere_.add({.text = lead + std::string(secret.value),
+                             .replacement = mark,
+                             .kept = lead.size(),
+                             .ends_word = true});
+}
+
+bool Secrets::is_distinctive(std::string_view secret) const {
+    // A report has many numbers of its own, and none has this many digits.
+    constexpr std::size_t longest_number = 20;
+    if (secret.size() < shortest_known || (secret.size() <= longest_number && number_in(secret)))
+        return false;
+    constexpr std::size_t longest_word = 40;
+    return secret.size() > longest_word || looks_random(secret) || !own_text_.contains(secret);
+}
+
+std::string Secrets::mark_of(std::string_view secret) const {
+    if (const auto known = marks_.find(secret); known != marks_.end()) return known->second;
     // `pw-{key}` must stay the same in all trials.
     const std::string hash =
         hashes_of(key_ + without_key(std::string(secret), request_key_)).front();
     return std::string(secret_prefix) + hash.substr(0, checksum_digits);
 }
 
-void Secrets::add(std::string_view secret) {
-    if (secret.size() < shortest_known || secret == request_key_ || known_.contains(secret)) return;
-    const auto replace = [&](std::string text, const std::string& replacement) {
-        const std::string_view own =
-            known_.insert_or_assign(std::move(text), replacement).first->first;
-        lengths_[own.substr(0, shortest_known)].insert(own.size());
-    };
-    const std::string mark = checksum(secret);
-    replace(std::string(secret), mark);
-    // A stored hash must still fit the password that was mailed.
-    const std::vector<std::string> from = hashes_of(secret);
-    const std::vector<std::string> to = hashes_of(mark);
-    for (std::size_t i = 0; i < from.size(); ++i) replace(from[i], to[i]);
-}
-
 void Secrets::learn(std::string_view name, std::string_view text) {
-    for (const std::string_view secret : secrets_in(name, text)) {
-        add(secret);
-        add(percent_decoded(secret));
-        // The token of `Bearer TOKEN` or `session=TOKEN` is also in a query or a row.
-        for (std::size_t at = 0; (at = secret.find_first_of(" =", at)) != std::string_view::npos;) {
-            const std::string_view rest = secret.substr(++at);
-            const std::string_view token = rest.substr(0, rest.find_first_of(" ;,"));
-            if (secret[at - 1] == '=' || token == rest) add(token);
-        }
+    for (const FoundSecret& found : secrets_in_data(name, text)) {
+        const FoundSecret secret = without_scheme(found);
+        // Most of them come again in every trial.
+        if (sightings_.contains(Sighting(secret.name, secret.lead, secret.value))) continue;
+        add_seen(secret);
+        for (const FoundSecret& token : tokens_in(secret)) add_seen(token);
     }
 }
 
-std::string Secrets::without_known(std::string_view text) const {
-    if (known_.empty()) return std::string(text);
-    const auto known_at = [&](std::size_t at) {
-        if (const auto lengths = lengths_.find(text.substr(at, shortest_known));
-            lengths != lengths_.end())
-            for (const std::size_t length : lengths->second)
-                if (const auto found = known_.find(text.substr(at, length)); found != known_.end())
-                    return found;
-        return known_.end();
+/// A webhook's secret has no name in the path. A random segment is an id if it comes from the
+/// trial's data, and otherwise a part of the program's settings.
+void Secrets::learn_from_path(std::string_view request, const Record& record) {
+    constexpr std::size_t shortest_token = 20;
+    request.remove_prefix(std::min(request.find(' ') + 1, request.size()));
+    for (const std::string_view segment : path_segments(request.substr(0, request.find(' ')))) {
+        for (const auto& [value, name] : random_values_)
+            if (segment.contains(value)) add_given({value, name});
+        const auto has_it = [&](const Event& event) {
+            return event.reply.contains(segment) ||
+                   (event.server != "HTTP" && event.request.contains(segment));
+        };
+        const auto is_its_key = [&](const std::string& key) { return segment.contains(key); };
+        if (segment.size() >= shortest_token && looks_random(segment) &&
+            masked(segment) == segment && std::ranges::none_of(record.events, has_it) &&
+            std::ranges::none_of(record.keys, is_its_key))
+            add_seen({segment, "URL_PATH"});
+    }
+}
+
+void Secrets::learn_from(const Record& record) {
+    const TrialWrites* const data = record.application ? record.application->writes.get() : nullptr;
+    set_request_key(data != nullptr ? data->key : "");
+    for (const Event& event : record.events) {
+        learn("", event.request);
+        learn("", event.reply);
+        if (event.server == "HTTP") learn_from_path(event.request, record);
+        if (event.server != "Redis") continue;
+        // As in `HSET account password x`.
+        const std::vector<std::string_view> words = words_in(event.request, "-_.:@+/=!#$%&*?^~");
+        for (std::size_t i = 3; i < words.size() && words[0].starts_with('H'); i += 2)
+            learn(words[i - 1], words[i]);
+    }
+    for (const OutputLine& line : record.output) learn("", line.text);
+    if (data == nullptr) return;
+    const auto learn_row = [&](const Row& row) {
+        for (const auto& [column, value] : row) learn(column, value);
     };
+    for (const Write& write : data->writes) {
+        if (write.before) learn_row(*write.before);
+        if (write.after) learn_row(*write.after);
+        learn_row(write.headers);
+    }
+    for (const Answer& answer : data->answers) learn_row(answer.cells);
+}
+
+std::string Secrets::masked_data(std::string_view name, std::string_view text) const {
+    const std::string known = masked(text);
     std::string result;
-    for (std::size_t at = 0; at < text.size();) {
-        const auto found = known_at(at);
-        if (found == known_.end()) {
-            result += text[at++];
-        } else {
-            result += found->second;
-            at += found->first.size();
-        }
+    const char* rest = known.data();
+    for (const FoundSecret& found : secrets_in_data(name, known)) {
+        const std::string_view secret = without_scheme(found).value;
+        if (secret == request_key_ || mark_size(secret) > 0) continue;
+        result += in_data_.applied_to({rest, secret.data()}) + mark_of(secret);
+        rest = secret.data() + secret.size();
+    }
+    return result + in_data_.applied_to({rest, known.data() + known.size()});
+}
+
+std::set<std::string> secret_names_in(std::string_view text) {
+    std::set<std::string> names;
+    for (std::size_t at = 0; (at = text.find(mark_start, at)) != std::string_view::npos; ++at)
+        if (const std::size_t size = mark_size(text.substr(at)); size > 0)
+            names.emplace(text.substr(at + mark_start.size(), size - mark_start.size() - 1));
+    return names;
+}
+
+std::string with_secrets(std::string text, const std::map<std::string, std::string>& by_name) {
+    for (const std::string& name : secret_names_in(text))
+        if (const auto secret = by_name.find(name); secret != by_name.end())
+            text = replaced(std::move(text), mark_with_name(name), secret->second);
+    return text;
+}
+
+std::string with_secrets_as_stars(std::string_view text) {
+    std::string result;
+    while (!text.empty()) {
+        const std::size_t size = mark_size(text);
+        result += size > 0 ? '*' : text.front();
+        text.remove_prefix(std::max<std::size_t>(size, 1));
     }
     return result;
 }
 
-std::string Secrets::hidden(std::string_view name, std::string_view text) const {
-    std::string result;
-    const char* rest = text.begin();
-    for (const std::string_view secret : secrets_in(name, text)) {
-        result += without_known({rest, secret.begin()}) + checksum(secret);
-        rest = secret.end();
-    }
-    return result + without_known({rest, text.end()});
-}
-
-bool may_be_hidden_as(const std::string& plain, std::string_view hidden) {
+bool may_be_masked_as(const std::string& plain, std::string_view masked) {
     std::string glob;
-    while (!hidden.empty()) {
-        const bool is_mark = hidden.starts_with(secret_prefix);
-        glob += is_mark ? std::string("*") : std::string{'\\', hidden.front()};
-        hidden.remove_prefix(
-            std::min(is_mark ? secret_prefix.size() + checksum_digits : 1, hidden.size()));
+    while (!masked.empty()) {
+        const std::size_t size = mark_size(masked);
+        glob += size > 0 ? std::string("*") : std::string{'\\', masked.front()};
+        masked.remove_prefix(std::max<std::size_t>(size, 1));
     }
     return ::fnmatch(glob.c_str(), plain.c_str(), 0) == 0;
 }

@@ -79,6 +79,7 @@ std::vector<std::string> failure_lines(std::string_view output) {
     for (std::size_t at = 0; at < plain.size();) {
         const std::size_t end = std::min(plain.find('\n', at), plain.size());
         std::string line = plain.substr(at, std::min(end - at, longest_line));
+        if (end - at > longest_line) line += "...";
         at = end + 1;
         const bool is_empty = line.find_first_not_of(" \t^~{}[]") == std::string::npos;
         if (!is_empty && !is_stack_frame(line) && (lines.empty() || lines.back() != line))

@@ -17,6 +17,7 @@
 #include "tester/topology/application.h"
 #include "tester/topology/built_in.h"
 #include "tester/topology/fault_choice.h"
+#include "tester/topology/given_secrets.h"
 #include "tester/topology/hosts.h"
 
 namespace redeliver::tester {
@@ -131,8 +132,6 @@ void check_servers_and_faults(Options& options, const ReadFile& read_file) {
     const Setup& setup = options.setup;
     if (setup.definitions && setup.broker.value_or("rabbitmq") == "rabbitmq")
         options.definitions_text = read_file(*setup.definitions);
-    read_procfile(options.setup, read_file);
-    read_env_file(options, read_file);
     check_network(options, read_file);
     check_application(options);
     check_servers(options);
@@ -164,7 +163,7 @@ void read_accept_files(Options& options, const ReadFile& read_file) {
     if (options.accepted) options.known = {};
     const std::string file = options.accepted.value_or(default_accept_file);
     if (!std::filesystem::exists(file)) return;
-    const std::string text = read_file(file);
+    const std::string text = with_secrets_of(options, read_file(file));
     const KnownBreaches known(text, file);
     if (options.accepted) {
         options.known = known;
@@ -189,6 +188,8 @@ void read_accept_files(Options& options, const ReadFile& read_file) {
 
 void check_for_file(Options& options, const ReadFile& read_file) {
     const Setup typed = options.setup;
+    read_procfile(options.setup, read_file);
+    read_env_file(options, read_file);
     check_servers_and_faults(options, read_file);
     if (typed.is_application()) {
         // A run finds out what these imply, and on another machine the answer may differ.
@@ -207,6 +208,9 @@ void prepare_for_run(Options& options, const ReadFile& read_file, bool has_typed
         throw std::invalid_argument(
             "test: a command after -- is required, such as: redeliver test -- python3 worker.py");
     if (options.shard) check_sharding(options);
+    read_procfile(options.setup, read_file);
+    read_env_file(options, read_file);
+    restore_secrets(options);
     read_accept_files(options, read_file);
     for (const auto& [claim, is_true] : options.known.answers())
         options.setup.claims[claim] = is_true;

@@ -72,6 +72,7 @@ struct Options {
     std::string old_file = {};
     /// The worker file, unless --ignore has replaced its list.
     std::optional<std::string> ignore_file = {};
+    std::optional<std::string> worker_file = {};
 };
 
 /// Returns the bytes of a file that the user has named.

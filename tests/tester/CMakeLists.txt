@@ -51,6 +51,7 @@ add_layer_tests(tester
         time_estimate_test.cpp
         trial_groups_test.cpp
         schedules_test.cpp
+        secrets_test.cpp
         serial_orders_test.cpp
         server_writes_test.cpp
         several_faults_test.cpp

@@ -86,24 +86,6 @@ TEST(Verdicts, AServiceIsDeafAfterThreeProbes) {
     EXPECT_EQ(verdict_of(std::get<Record>(verdicts.of(id))), "DEAF");
 }
 
-TEST(Secrets, AreFoundInCommandsHeadersAndBodies) {
-    for (const std::string text :
-         {"curl -u ann:hunter22 localhost", "curl -H 'Authorization: Bearer hunter22' localhost",
-          "curl -b 'theme=dark; session=hunter22'", "curl -d 'user=ann&password=hunter22&x=1'",
-          R"({"password": "hunter22"})", R"(-d "{\"password\":\"hunter22\"}")",
-          "PGPASSWORD=hunter22 psql", "accessToken=hunter22", "amqp://ann:hunter22@broker.test/"}) {
-        Secrets secrets;
-        secrets.learn("", text);
-        const std::string hidden = secrets.hidden("", text);
-        EXPECT_THAT(hidden + secrets.hidden("", "select 'hunter22'"), Not(HasSubstr("hunter")))
-            << text;
-        EXPECT_TRUE(may_be_hidden_as(text, hidden)) << hidden;
-        EXPECT_NE(Secrets().hidden("", text), hidden);
-    }
-    for (const std::string text : {"set password = $1", "curl -b jar.txt http://a.test:80/a@b"})
-        EXPECT_EQ(Secrets().hidden("", text), text);
-}
-
 TEST(EvidenceFile, KeepsAnyBytesAndTheVerdictButNoSecret) {
     const std::string bytes("\0\xff\"\\\n", 5);
     const auto invite = [&](int kept, int sent) {
@@ -119,7 +101,7 @@ TEST(EvidenceFile, KeepsAnyBytesAndTheVerdictButNoSecret) {
     for (const int sent : {8, 9})
         run.campaign.push_back(
             evidence->add({{.plan = killed()}, record_of(trial(8, invite(8, sent)))}).id);
-    const std::string lines = inflated(write_evidence(run, {}));
+    const std::string lines = inflated(write_evidence(run, Secrets()));
     EXPECT_THAT(lines, Not(HasSubstr("hunter")));
     const StoredRun read = read_evidence(lines, "evidence");
     const Verdicts verdicts(*read.evidence, read.setup);
@@ -139,7 +121,7 @@ TEST(EvidenceFile, AVerdictThatNeedsASecretCannotPass) {
     const TrialId id =
         evidence->add({{.plan = killed()}, record_of(trial(8, order_with(1800)))}).id;
     const StoredRun run = {.setup = setup_of(), .evidence = evidence, .campaign = {id}};
-    const StoredRun read = read_evidence(inflated(write_evidence(run, {})), "evidence");
+    const StoredRun read = read_evidence(inflated(write_evidence(run, Secrets())), "evidence");
     EXPECT_TRUE(
         std::ranges::any_of(evidence_gaps(*read.evidence, read.setup), &Gap::prevents_pass));
 }
