@@ -5,6 +5,7 @@
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/epoll.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -30,7 +31,18 @@ using model::ProtocolViolation;
 using State = Gate::Connection::State;
 
 constexpr std::size_t max_connections = 400;
-constexpr std::size_t max_bytes_per_trial = 8 * max_input_bytes;
+
+/// A broker holds what it gets, and the tester copies that several times to search it for keys. So
+/// with little memory, the limit must apply earlier.
+std::size_t max_bytes_per_trial() {
+    constexpr std::size_t copies = 16;
+    ::rlimit address_space = {RLIM_INFINITY, RLIM_INFINITY};
+    ::getrlimit(RLIMIT_AS, &address_space);
+    const auto machine = static_cast<std::size_t>(::sysconf(_SC_PHYS_PAGES)) *
+                         static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+    return std::min(8 * max_input_bytes,
+                    std::min<std::size_t>(address_space.rlim_cur, machine) / copies);
+}
 
 bool would_block() { return errno == EAGAIN || errno == EINTR; }
 
@@ -335,7 +347,6 @@ void Gate::accept(ClientId client, Listener& listener) {
 
 void Gate::read(ConnectionId id, bool has_hung_up) try {
     Socket& socket = sockets_.at(id);
-    std::size_t& received = clients_.at(socket.client).received;
     std::array<char, 65'536> block;
     constexpr int blocks_at_once = 64;
     for (int i = 0; i < blocks_at_once && !socket.has_left; ++i) {
@@ -350,7 +361,7 @@ void Gate::read(ConnectionId id, bool has_hung_up) try {
         if (!bytes.empty()) socket.server->feed(id, bytes);
         if (auto& input = clients_.at(socket.client).input; input && socket.server->inbox())
             input->push_back({std::string(socket.server->name()), id, bytes});
-        received += static_cast<std::size_t>(size);
+        received_ += static_cast<std::size_t>(size);
         if (size < std::ssize(block) && !has_hung_up) break;
     }
     // Nagle's algorithm holds a client's next write until this one is acknowledged. If that were
@@ -361,9 +372,12 @@ void Gate::read(ConnectionId id, bool has_hung_up) try {
         throw ProtocolViolation(
             fmt::format("sent {} more than {} MiB without waiting for a reply, which is the limit",
                         socket.server->name(), max_input_bytes >> 20U));
-    if (received > max_bytes_per_trial)
-        throw ProtocolViolation(fmt::format(
-            "sent more than {} MiB in one trial, which is the limit", max_bytes_per_trial >> 20U));
+    static const std::size_t most_bytes = max_bytes_per_trial();
+    if (received_ > most_bytes)
+        throw ProtocolViolation(
+            fmt::format("and the other processes sent more than {} MiB in one trial, which is the "
+                        "limit with this much memory",
+                        most_bytes >> 20U));
 } catch (const ProtocolViolation& violation) {
     reject(id, violation);
 }
@@ -552,7 +566,7 @@ void Gate::close(ConnectionId id) {
 }
 
 void Gate::next_trial() {
-    for (auto& [id, client] : clients_) client.received = 0;
+    received_ = 0;
     violation_.clear();
 }
 

@@ -200,7 +200,6 @@ private:
         Descriptor listening;
         std::vector<Listener> listeners = {};
         std::map<int, std::function<void()>> watched = {};
-        std::size_t received = 0;
         std::uint32_t http_status = 0;
         std::shared_ptr<const model::http::Reply> http_reply = {};
         std::optional<std::vector<Input>> input = {};
@@ -238,6 +237,8 @@ private:
     std::map<ConnectionId, Socket> closed_;
     std::set<std::string> unparsed_;
     bool tolerates_violations_ = false;
+    /// The bytes from all clients in this trial.
+    std::size_t received_ = 0;
     std::string violation_;
     std::set<std::uint16_t> ports_;
     ClientId tapped_{};

@@ -28,7 +28,10 @@ std::size_t thin_out(std::vector<Item>& items, std::size_t most, const IsWanted&
 }
 
 void cut_to_length(std::string& text, std::size_t longest) {
-    if (text.size() > longest) text = text.substr(0, longest).append("...");
+    if (text.size() <= longest) return;
+    text.replace(longest, std::string::npos, "...");
+    // A record is kept for the whole run, and would hold the memory of the uncut text.
+    text.shrink_to_fit();
 }
 
 }  // namespace

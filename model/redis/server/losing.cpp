@@ -64,6 +64,11 @@ void Server::rewrite_log(LogForm form, sim::WallTime now) {
     state.journal->rewrite(form, state.keys, now, state.names);
 }
 
+void Server::forget_records(sim::WallTime now) {
+    std::optional<Journal>& journal = state_->journal;
+    if (journal) journal->restart(journal->replay(journal->retained(), state_->names), now);
+}
+
 void Server::fail_over(ReplicaLag lag, sim::WallTime now, Output& out) {
     State& state = *state_;
     sim::ensure(state.journal.has_value(), "a server that fails over records what it propagates");

@@ -123,6 +123,8 @@ public:
 
     /// Records that a failover could take back now.
     std::uint64_t retained_records() const;
+    /// Frees those records. No later failover can take them back.
+    void forget_records(sim::WallTime now);
 
     using LogForm = redis::LogForm;
     /// BGREWRITEAOF, done at once: the append-only file is written anew and brought to the disk.

@@ -50,6 +50,8 @@ public:
 
     virtual void checkpoint(const std::set<std::uint32_t>& databases) = 0;
     virtual void roll_back() = 0;
+    /// Frees what a roll-back to any earlier checkpoint would need.
+    virtual void forget_history() {}
     /// These save and restore the data with which trials start. Only a real server can restore it:
     /// the built-in Redis returns false.
     virtual void keep_start_state(const std::set<std::uint32_t>& /*databases*/) {}

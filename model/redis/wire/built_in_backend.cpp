@@ -70,6 +70,11 @@ public:
         }
     }
 
+    void forget_history() override {
+        checkpoints_.clear();
+        for (auto& [number, endpoint] : databases_) endpoint.server().forget_records(now_);
+    }
+
 private:
     struct Client {
         std::uint32_t database = 0;
@@ -87,8 +92,8 @@ private:
     resp::Endpoint& database(std::uint32_t number) {
         if (const auto found = databases_.find(number); found != databases_.end())
             return found->second;
-        // Keep the whole write log, because a failover must be able to undo any write, however far
-        // the clock has advanced.
+        // Keep the whole write log of a trial, because a failover must be able to undo any write,
+        // however far the clock has advanced.
         resp::Settings settings;
         settings.server.retained_time = std::chrono::hours{24 * 365 * 100};
         settings.server.retained_records = 100'000'000;

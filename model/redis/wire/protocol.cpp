@@ -362,6 +362,7 @@ void RedisProtocol::set_time(sim::WallTime now) {
 }
 
 void RedisProtocol::rewind(sim::WallTime now) {
+    backend_->forget_history();
     data_changed();
     const std::vector<Place> before = places();
     for (const auto& observer : observers()) observer->rewound(to_millis(now_) - to_millis(now));
