@@ -33,18 +33,22 @@ namespace {
 
 constexpr int stream_type = SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC;
 
-/// Calls `open` in a forked process, because a process with threads cannot change its user
-/// namespace. `open` may use only async-signal-safe calls. If it fails, errno has its reason.
+/// About as many as a worker's start needs. One fork costs more than all of them.
+constexpr std::size_t sockets_at_once = 12;
+
+/// Calls `open` up to `count` times in a forked process, because a process with threads cannot
+/// change its user namespace. `open` may use only async-signal-safe calls. The result is never
+/// empty. If the first call fails, it has a closed descriptor, and errno has the reason.
 template <typename Open>
-Descriptor open_in_child(const Open& open) {
-    std::array<int, 2> ends{};
-    if (::socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return Descriptor();
+std::vector<Descriptor> open_in_child(std::size_t count, const Open& open) {
+    std::array<int, 2> ends = {-1, -1};
+    const bool has_pair = ::socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0, ends.data()) == 0;
     const Descriptor reader(ends[0]);
     const Descriptor writer(ends[1]);
     int reason = EIO;
-    int number = -1;
+    std::array<int, sockets_at_once> numbers{};
     ::iovec data = {&reason, sizeof reason};
-    alignas(::cmsghdr) std::array<char, CMSG_SPACE(sizeof number)> control{};
+    alignas(::cmsghdr) std::array<char, CMSG_SPACE(sizeof numbers)> control{};
     ::msghdr message{};
     message.msg_iov = &data;
     message.msg_iovlen = 1;
@@ -52,25 +56,34 @@ Descriptor open_in_child(const Open& open) {
     message.msg_controllen = control.size();
     ::cmsghdr* const rights = CMSG_FIRSTHDR(&message);
 
-    const pid_t child = ::fork();
-    if (child < 0) return Descriptor();
+    std::vector<Descriptor> opened(1);
+    const pid_t child = has_pair ? ::fork() : -1;
+    if (child < 0) return opened;
     if (child == 0) {
-        number = open();
-        reason = number < 0 ? errno : 0;
+        std::size_t size = 0;
+        for (; size < count; ++size) {
+            numbers[size] = open(size);
+            if (numbers[size] < 0) break;
+        }
+        reason = size == 0 ? errno : 0;
         rights->cmsg_level = SOL_SOCKET;
         rights->cmsg_type = SCM_RIGHTS;
-        rights->cmsg_len = CMSG_LEN(sizeof number);
-        std::memcpy(CMSG_DATA(rights), &number, sizeof number);
-        if (number < 0) message.msg_controllen = 0;
+        rights->cmsg_len = CMSG_LEN(size * sizeof(int));
+        std::memcpy(CMSG_DATA(rights), numbers.data(), size * sizeof(int));
+        message.msg_controllen = size == 0 ? 0 : CMSG_SPACE(size * sizeof(int));
         ::sendmsg(writer.get(), &message, 0);
         ::_exit(0);
     }
     while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {}
     if (::recvmsg(reader.get(), &message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC) > 0 &&
-        message.msg_controllen > 0)
-        std::memcpy(&number, CMSG_DATA(rights), sizeof number);
+        message.msg_controllen > CMSG_LEN(0)) {
+        const std::size_t size = (rights->cmsg_len - CMSG_LEN(0)) / sizeof(int);
+        std::memcpy(numbers.data(), CMSG_DATA(rights), size * sizeof(int));
+        opened.resize(size);
+        for (std::size_t i = 0; i < size; ++i) opened[i] = Descriptor(numbers[i]);
+    }
     errno = reason == 0 ? EMFILE : reason;
-    return Descriptor(number);
+    return opened;
 }
 
 bool write_file(const char* path, std::string_view text) {
@@ -81,7 +94,7 @@ bool write_file(const char* path, std::string_view text) {
 Descriptor create_namespace(int user_namespace) {
     const std::string users = fmt::format("{0} {0} 1", ::geteuid());
     const std::string groups = fmt::format("{0} {0} 1", ::getegid());
-    return open_in_child([&] {
+    const auto create = [&](std::size_t /*index*/) {
         // EINVAL means that the process is in that namespace already.
         if (user_namespace >= 0 && ::setns(user_namespace, CLONE_NEWUSER) != 0 && errno != EINVAL)
             return -1;
@@ -98,7 +111,8 @@ Descriptor create_namespace(int user_namespace) {
         loopback.ifr_flags = IFF_UP;
         if (::ioctl(::socket(AF_INET, SOCK_DGRAM, 0), SIOCSIFFLAGS, &loopback) != 0) return -1;
         return ::open("/proc/self/ns/net", O_RDONLY);
-    });
+    };
+    return std::move(open_in_child(1, create).front());
 }
 
 /// Calls bind or connect with the family's loopback address, or with another one of IPv4.
@@ -184,7 +198,14 @@ Descriptor NetworkFence::open_socket(int family, int type, int protocol) const {
         sim::ensure(::setns(home.get(), CLONE_NEWNET) == 0, "a thread returns to its own network");
         return socket;
     }
-    return open_in_child([&] { return enter() ? ::socket(family, type, protocol) : -1; });
+    const auto open = [&](std::size_t index) {
+        return index > 0 || enter() ? ::socket(family, type, protocol) : -1;
+    };
+    if (family != AF_INET || type != stream_type) return std::move(open_in_child(1, open).front());
+    if (spare_sockets_.empty()) spare_sockets_ = open_in_child(sockets_at_once, open);
+    Descriptor socket = std::move(spare_sockets_.back());
+    spare_sockets_.pop_back();
+    return socket;
 }
 
 Descriptor NetworkFence::listen(std::uint16_t& port) const {

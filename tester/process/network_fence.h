@@ -47,6 +47,8 @@ public:
 
 private:
     Descriptor namespace_;
+    /// TCP sockets inside that nothing uses yet. Only the thread of the fence's job takes them.
+    mutable std::vector<Descriptor> spare_sockets_;
     std::list<PortForwarder> forwarders_;
 };
 
