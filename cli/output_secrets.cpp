@@ -24,6 +24,11 @@ void learn_secrets_of(const tester::Result& result) {
     for (const tester::Finding& finding : result.campaign->findings) {
         secrets.learn_from(finding.record);
         for (const auto& log : finding.record.logs) secrets.learn("", log->text());
+        // In source code, most such values are expressions, as in `password=settings.password`.
+        for (const auto& [step, line] : finding.sources)
+            for (const tester::FoundSecret& each : tester::secrets_in_command(line.code))
+                if (tester::looks_random(each.value.substr(each.value.rfind(' ') + 1)))
+                    secrets.learn("password", each.value);
     }
 }
 

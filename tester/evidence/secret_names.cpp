@@ -129,7 +129,7 @@ FoundSecret secret_after(std::string_view text, std::size_t at, TextKind kind) {
         const std::size_t end = host.rfind('@');
         if (end == std::string_view::npos) return {};
         const std::string_view login = host.substr(2, end - 2);
-        return {looks_random(login) ? login : password_in(login),
+        return {!login.contains(':') && looks_random(login) ? login : password_in(login),
                 variable_name(last_word(name)) + "_PASSWORD"};
     }
     name = name.substr(0, name.find_last_not_of(" \"'\\]") + 1);

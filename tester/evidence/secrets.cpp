@@ -80,7 +80,8 @@ FoundSecret without_scheme(FoundSecret secret) {
 
 }  // namespace
 
-Secrets::Secrets(std::string_view own_text) : own_text_(own_text) {
+Secrets::Secrets(std::string_view own_text, std::string own_paths)
+    : own_text_(own_text), own_paths_(std::move(own_paths)) {
     constexpr int words = 8;
     std::random_device random;
     for (int i = 0; i < words; ++i) key_ += std::to_string(random()) + " ";
@@ -88,7 +89,9 @@ Secrets::Secrets(std::string_view own_text) : own_text_(own_text) {
 
 void Secrets::add_variable(std::string_view name, std::string_view value) {
     for (const FoundSecret& secret : secrets_in_variable(name, value)) add_given(secret);
-    if (looks_random(value)) random_values_.emplace(value, variable_name(name));
+    // The path of a webhook, for example, may come from a variable with any name.
+    if (looks_random(value) && !own_paths_.contains(value) && !own_text_.contains(value))
+        add_given({value, variable_name(name)});
 }
 
 void Secrets::add_command(std::string_view command) {
@@ -107,8 +110,6 @@ void Secrets::add_given(const FoundSecret& secret) {
 
 void Secrets::add_seen(const FoundSecret& secret) {
     if (secret.value == request_key_ || mark_size(secret.value) > 0) return;
-    const auto variable = random_values_.find(std::string(secret.value));
-    if (variable != random_values_.end()) return add_given({secret.value, variable->second});
     if (is_distinctive(secret.value) && commands_.contains(secret.value)) return add_given(secret);
     const std::string mark = mark_of(secret.value);
     add(secret, mark);
@@ -184,8 +185,6 @@ void Secrets::learn_from_path(std::string_view request, const Record& record) {
     constexpr std::size_t shortest_token = 20;
     request.remove_prefix(std::min(request.find(' ') + 1, request.size()));
     for (const std::string_view segment : path_segments(request.substr(0, request.find(' ')))) {
-        for (const auto& [value, name] : random_values_)
-            if (segment.contains(value)) add_given({value, name});
         const auto has_it = [&](const Event& event) {
             return event.reply.contains(segment) ||
                    (event.server != "HTTP" && event.request.contains(segment));

@@ -26,7 +26,8 @@ class Secrets {
 public:
     /// `own_text` has every word that redeliver itself prints, and must outlive this. A secret such
     /// as `postgres` that occurs in it is masked only after its name, so that reports stay intact.
-    explicit Secrets(std::string_view own_text = {});
+    /// `own_paths` has the paths that the user must be able to copy from the output.
+    explicit Secrets(std::string_view own_text = {}, std::string own_paths = {});
 
     /// Add the variables first, because a secret keeps its first name.
     void add_variable(std::string_view name, std::string_view value);
@@ -56,14 +57,13 @@ private:
     std::string mark_of(std::string_view secret) const;
 
     std::string_view own_text_;
+    std::string own_paths_;
     /// For the checksums. It is never stored.
     std::string key_;
     std::string request_key_;
     std::string commands_;
     std::map<std::string, std::string, std::less<>> marks_;
     std::map<std::string, std::string> by_name_;
-    /// The names of the variables with other random values, by the value.
-    std::map<std::string, std::string> random_values_;
     /// The name, the lead and the value of each secret that was added.
     using Sighting = std::tuple<std::string, std::string, std::string>;
     std::set<Sighting> sightings_;

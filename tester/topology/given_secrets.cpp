@@ -3,8 +3,10 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 
+#include <fmt/format.h>
 #include <boost/interprocess/file_mapping.hpp>
 #include <boost/interprocess/mapped_region.hpp>
 
@@ -50,7 +52,11 @@ std::vector<std::string*> all_commands_of(Options& options) {
 }  // namespace
 
 Secrets given_secrets(const Options& options) {
-    Secrets secrets(program_text());
+    std::error_code error;
+    Secrets secrets(
+        program_text(),
+        fmt::format("{} {} {}", std::filesystem::absolute(options.folder, error).string(),
+                    options.accepted.value_or(""), options.worker_file.value_or("")));
     for (const auto& [name, value] : variables_of(options)) secrets.add_variable(name, value);
     // A word of the worker's command is whole, even with blanks. Its option is the word before it.
     std::string line;

@@ -128,8 +128,7 @@ const std::vector<OptionInfo>& option_table() {
          "inject faults into the requests to the server at this port of 127.0.0.1, which gets real "
          "writes",
          R"(["9000"])", field(&Setup::relays, Type::texts)},
-        {"--isolate", "", "isolate",
-         "run in the sandbox, which is the default, even if the file says otherwise", "true",
+        {"--isolate", "", "isolate", "run in the sandbox, which is the default", "true",
          field(&Setup::is_isolated, Type::flag)},
         {"--no-isolation",
          "",

@@ -42,7 +42,6 @@ TEST(RequestProfile, TakesATimerForNewOnlyIfNoBaselineHasAsMany) {
 
 TEST(ServiceRoles, DoublesServicesThatReactAndNoScheduler) {
     tester::Setup setup = ScriptedJob::two_services();
-    setup.is_isolated = true;
     const Record baseline = {
         .events = {{.at = 1ms, .message = 1, .service = "api", .connection = 1},
                    {.at = 60s, .message = 1, .service = "worker", .connection = 2}}};
@@ -109,8 +108,9 @@ TEST(ApplicationBaselines, AskForFreshProcessesIfAServiceRemembersARequest) {
     EXPECT_TRUE(it.job.evidence->facts().needs_fresh_processes);
 }
 
-TEST(ApplicationBaselines, RefuseAHostThatOnlyTheRequestCannotReach) {
+TEST(ApplicationBaselines, RefuseEachHostThatIsNotIgnored) {
     ScriptedJob it;
+    it.setup.ignored = {"metrics.test"};
     it.refused = {"metrics.test"};
     it.background.watch_idle();
     EXPECT_NO_THROW(it.baselines.run_first());

@@ -30,7 +30,8 @@ public:
         return {{.command = "COMMIT", .message = 1, .service = std::move(service)}, fault};
     }
 
-    explicit ScriptedJob(Setup tested = two_services()) : setup(std::move(tested)) {
+    explicit ScriptedJob(Setup tested = two_services())
+        : setup(without_sandbox(std::move(tested))) {
         job.data.make_seed({});
         prepare({Processes::fresh});
         asked.clear();
@@ -92,6 +93,11 @@ public:
     Setup setup;
 
 private:
+    static Setup without_sandbox(Setup tested) {
+        tested.is_isolated = false;
+        return tested;
+    }
+
     std::vector<std::string> start_services(std::string_view reason) {
         std::vector<std::string> started;
         for (Worker& each : pool.workers()) {

@@ -19,7 +19,8 @@ inline ProcessRunner runner_of(const std::vector<std::string>& command, const Se
                                const std::filesystem::path& folder) {
     return ProcessRunner({.topology = topology_of({.command = command, .setup = setup}),
                           .setup = setup,
-                          .folder = folder});
+                          .folder = folder,
+                          .view = std::make_shared<ViewPlan>(plan_view({}, {}))});
 }
 
 /// Two processes of tests/workers/worker.py with one mistake, and three messages.

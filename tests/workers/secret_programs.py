@@ -27,11 +27,11 @@ def post(path, body):
 
 def work(key):
     """Repeats its call after a kill, and leaves a row without a call before it."""
+    Path("settings.txt").write_text(f"{env['TOKEN']} {env['TOKEN'].encode().hex()}")
     login = base64.b64encode(b"ann:" + env["DB_PASSWORD"].encode()).decode()
     redis("HSET", "account:" + key, "password", env["DB_PASSWORD"], "token", env["TOKEN"], "login", login)
     # The page cuts this value inside the secret.
     redis("SET", "note:" + key, "." * 388 + env["TOKEN"])
-    Path("settings.txt").write_text(f"{env['TOKEN']} {env['TOKEN'].encode().hex()}")
     query = urllib.parse.urlencode({"api_key": env["QUERY_KEY"]})
     post(f"/hooks/{env['HOOK']}?{query}", {"order": key, "client_secret": env["CLIENT_SECRET"]})
 

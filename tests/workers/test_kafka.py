@@ -5,7 +5,7 @@ import os
 import sys
 import unittest
 
-from test_verdicts import HERE, KILLED_AFTER, KILLED_BEFORE, ONE, InAFolder
+from test_verdicts import HERE, KILLED_AFTER, KILLED_BEFORE, ONE, REAL_FOLDER, InAFolder
 
 ALONE = ("--workers", "1")
 FAILED = ("--only", "failed")
@@ -97,7 +97,7 @@ class Verdicts(WithKafka):
 
     def test_value_from_a_file(self):
         (self.folder / "order.bin").write_bytes(b'{"order": "o-{n}",\r\n "note": "\xc3\xa9"}')
-        options = ("--effects", "cat records.txt", *ONE, *ALONE, *KILLED_LATE)
+        options = (*REAL_FOLDER, "--effects", "cat records.txt", *ONE, *ALONE, *KILLED_LATE)
         message = "@file=order.bin @type=paid"
         self.gives(2, NO_FAULT, *options, "--message", message, *consumer("prints_record"))
         line = (self.folder / "records.txt").read_text().splitlines()[0]
@@ -116,7 +116,7 @@ class Verdicts(WithKafka):
         self.gives(1, ["TWICE"], *options, "--first", *consumer("offsets_after_transaction"))
 
     def test_records_and_offsets_that_never_repeat(self):
-        options = ("--effects", "cat records.txt", *ONE, *ALONE, *KILLED_LATE)
+        options = (*REAL_FOLDER, "--effects", "cat records.txt", *ONE, *ALONE, *KILLED_LATE)
         for message in ("order=o-{n} cents=999 @type=paid", '{"order": "o-{n}"}'):
             self.gives(2, NO_FAULT, *options, "--message", message, *consumer("prints_record"))
         lines = (self.folder / "records.txt").read_text().splitlines()

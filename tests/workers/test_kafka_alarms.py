@@ -6,7 +6,7 @@ One more is in test_kafka.py: a message in a retry topic that other programs rea
 import unittest
 
 from test_kafka_clients import ALONE, WithClients, faults_with, go, java, kafkajs, only, python
-from test_verdicts import ONE
+from test_verdicts import ONE, REAL_FOLDER
 
 BOTH_TOPICS = ("--topic", "orders", "--topic", "copies")
 
@@ -40,14 +40,14 @@ class FalseAlarms(WithClients):
 
     def test_long_wait_passes_in_short_steps(self):
         """A step of a minute would fire librdkafka's request timeouts."""
-        self.passes(*ONE, *ALONE, *only("slow", "long-outage"), *confluent("watches_clock"))
+        self.passes(*REAL_FOLDER, *ONE, *ALONE, *only("slow", "long-outage"), *confluent("watches_clock"))
         jumps = [float(each) for each in self.notes_of_worker()]
         self.assertGreater(sum(jumps), 300)
         self.assertLess(max(jumps), 30)
 
     def test_member_that_its_own_process_has_abandoned(self):
         """The group waits for the silent member, although its process is alive."""
-        self.passes(*ONE, *only("paused", "expelled"), *confluent("joins_twice"))
+        self.passes(*REAL_FOLDER, *ONE, *only("paused", "expelled"), *confluent("joins_twice"))
         self.assertIn("joined twice", self.notes_of_worker())
 
     def test_java_client_after_a_pause(self):
@@ -77,7 +77,8 @@ class FalseAlarms(WithClients):
         self.passes(*ONE, *ALONE, *only("killed-before", "failed"), *confluent("copies_in_transactions"))
 
     def test_fetch_by_a_worker_without_the_partition_is_no_step(self):
-        report = self.passes(*ONE, *only("killed-after", "answer-lost"), *confluent("fetches_without_owning"))
+        options = (*REAL_FOLDER, *ONE, *only("killed-after", "answer-lost"))
+        report = self.passes(*options, *confluent("fetches_without_owning"))
         self.assertEqual(report["calm"]["steps"], 3)
         self.assertIn("dropped a record", self.notes_of_worker())
 

@@ -79,9 +79,8 @@ class Essentials(WithNetwork):
         path = f"/tmp/redis-of-test-{os.getpid()}.sock"
         with socket.create_server(path, family=socket.AF_UNIX):
             self.addCleanup(Path(path).unlink)
-            self.gives(
-                64, ["exited with exit code 3"], "--smtp", "--", "sh", "-c", f"test -S {path} || exit 3"
-            )
+            connect = f"import socket; socket.socket(socket.AF_UNIX).connect('{path}')"
+            self.gives(64, [f"may not connect to the real socket {path}"], "--", sys.executable, "-c", connect)
 
     def test_services_on_the_same_port(self):
         def on_port_80(name):

@@ -8,7 +8,7 @@ import sys
 import unittest
 from pathlib import Path
 
-from test_verdicts import HERE, KILLED_AFTER, KILLED_BEFORE, ONE, InAFolder
+from test_verdicts import HERE, KILLED_AFTER, KILLED_BEFORE, ONE, REAL_FOLDER, InAFolder
 
 ALONE = ("--workers", "1")
 DONE = ("--effects", "ls done")
@@ -46,8 +46,9 @@ class Essentials(WithQueues):
         decoy = self.enterContext(socket.create_server(("127.0.0.1", 0)))
         decoy.setblocking(False)
         port = str(decoy.getsockname()[1])
-        command = (*ONE, *ALONE, "--only", "ignored", *on_sqs("looks_around", port))
-        self.gives(0, ["passed"], *command, AWS_SESSION_TOKEN="secret", AWS_ACCESS_KEY_ID="secret")
+        command = (*REAL_FOLDER, *ONE, *ALONE, "--only", "ignored", *on_sqs("looks_around", port))
+        credentials = {"AWS_SESSION_TOKEN": "secret", "AWS_ACCESS_KEY_ID": "secret"}
+        self.gives(0, ["passed"], "--ignore", f"127.0.0.1:{port}", *command, **credentials)
         self.assertRaises(BlockingIOError, decoy.accept)
         self.assertNotIn("secret", json.loads((self.folder / "variables.json").read_text()).values())
         self.gives(0, ["passed"], "--allow-port", port, *command)
@@ -58,7 +59,7 @@ class Essentials(WithQueues):
             ("--queue: this option needs", "--broker", "kafka", "--queue", "a"),
             ("--queue:", "--broker", "sqs", "--queue", "a:Visibility=1"),
             ("--allow-port: found '0'", "--broker", "sqs", "--allow-port", "0"),
-            ("--allow-port: this option needs", "--allow-port", "80"),
+            ("--allow-port: this option cannot", "--no-isolation", "--allow-port", "80"),
             ("missing.json", "--definitions", "missing.json"),
         ]:
             self.gives(64, [text], *options, "--", "true")

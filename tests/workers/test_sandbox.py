@@ -203,7 +203,8 @@ class FilesWithoutRoot(Files):
         far.chmod(0o777)
         service = api(f"touch {far}/file || true; {CHARGE}")
         text = f"api may not write {far}/file, which cannot be made private: --allow-path {far} allows"
-        self.passes(*service, texts=[text])
+        self.gives(64, [text, f"--ignore {far}/file"], *service)
+        self.passes(*service, "--ignore", f"{far}/file", texts=[text])
         self.assertEqual(list(far.iterdir()), [])
         self.passes(*service, "--allow-path", far)
         self.assertEqual(list(far.iterdir()), [far / "file"])
@@ -224,7 +225,7 @@ class Systems(InSandbox):
         # The limits belong to the new user namespace, so the machine's stay as they are.
         deny = 'for each in user mnt net; do echo 0 >/proc/sys/user/max_${each}_namespaces; done; exec "$@"'
         self.launcher = ("unshare", "--map-root-user", "sh", "-ec", deny, "sh")
-        for options in ((*api("true"), "--set-up", "touch new"), ("--isolate", "--", "touch", "new")):
+        for options in ((*api("true"), "--set-up", "touch new"), ("--", "touch", "new")):
             output = self.gives(64, ["sudo sysctl -w user.max_user_namespaces=10000"], *options)
             self.assertNotIn("no-isolation", output)
         self.assertFalse((self.folder / "new").exists())

@@ -23,7 +23,7 @@ SHELL = {
 }
 ENV_FILE = "DB_PASSWORD=zqpassword7x9k\nTOKEN=zqtoken7x9k-and-a-long-tail\n"
 WORKER = (
-    *("--env-file", ".env", *ONE, *KILLED_BEFORE, "--"),
+    *("--env-file", ".env", "--effects-in", "POST /hooks/{secret-HOOK}", *ONE, *KILLED_BEFORE, "--"),
     *("env", "API_KEY=zqcommand7x9k", "MAIL_URL=smtp://shop:zqcommandurl7x9k@mail.test"),
     *(sys.executable, HERE / "secret_programs.py", "worker"),
     *("--token", "zqoption7x9k", "redis://:zqargument7x9k@cache.test"),
@@ -38,7 +38,7 @@ def decodings(data):
     for word in re.findall(rb"[A-Za-z0-9+/_-]{12,}", data):
         for start in range(4):
             digits = word[start:]
-            yield base64.b64decode(digits[: len(digits) // 4 * 4], altchars=b"-_")
+            yield base64.b64decode(digits[: len(digits) // 4 * 4].translate(bytes.maketrans(b"-_", b"+/")))
     for word in re.findall(rb"(?:[0-9a-f]{2}){6,}", data):
         yield bytes.fromhex(word.decode())
 

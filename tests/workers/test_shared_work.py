@@ -5,7 +5,7 @@ import shlex
 import sys
 
 from test_applications import WithApplication, only, service
-from test_verdicts import HERE, ONE
+from test_verdicts import HERE, ONE, REAL_FOLDER
 
 PROGRAM = (sys.executable, "-B", str(HERE / "shared_work_programs.py"))
 KILLS = only("killed-before", "killed-after")
@@ -40,7 +40,6 @@ class Kills(Compared):
     def test_write_that_no_request_shows_keeps_them_apart(self):
         for design in ("new_file", "folder", "program", "open_file", "mapped_file", "sqlite"):
             with self.subTest(design):
-                (self.folder / "done/all").unlink(missing_ok=True)
                 self.gives(1, ["TWICE", "killed after INCR"], "--first", *KILLS, *queue(design, "plain"))
 
 
@@ -49,7 +48,7 @@ class Publisher(Compared):
         """Of the publisher and of the worker, in a run that passes."""
         log = self.folder / "processes"
         log.write_text("")
-        self.expect(0, "passed", *arguments, PROCESS_LOG=str(log))
+        self.expect(0, "passed", *REAL_FOLDER, *arguments, PROCESS_LOG=str(log))
         return [len(set(each)) for each in zip(*map(str.split, log.read_text().splitlines()), strict=True)]
 
     def test_one_process_serves_all_faults_with_fresh_times(self):

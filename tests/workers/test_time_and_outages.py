@@ -11,7 +11,7 @@ import subprocess
 import sys
 import unittest
 
-from test_verdicts import HERE, KILLED_AFTER, KILLED_BEFORE, ONE, InAFolder
+from test_verdicts import HERE, KILLED_AFTER, KILLED_BEFORE, ONE, REAL_FOLDER, InAFolder
 
 ALONE = ("--workers", "1")
 PAID = ("--effects-in", "paid")
@@ -50,7 +50,8 @@ class SkippedTime(WithOneMessage):
 
     def test_reply_comes_before_the_timeout_of_another_thread(self):
         for waiter in ("event_loop", "future"):
-            self.passes(*PAID, *ALONE, "--only", "answer-lost", *worker("notes_timeouts", waiter))
+            options = (*REAL_FOLDER, *PAID, *ALONE, "--only", "answer-lost")
+            self.passes(*options, *worker("notes_timeouts", waiter))
             self.assertFalse((self.folder / "timed-out").exists(), waiter)
 
     def test_real_time_on_request(self):
@@ -126,8 +127,10 @@ class ParallelTrials(WithOneMessage):
             with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", int(port))):
                 break
         options = (*PAID, *ALONE, *KILLED_BEFORE, *KILLED_AFTER)
-        self.assertIn("trials ran one at a time", self.passes(*options, *worker("binds_a_port", port)))
-        self.assertNotIn("one at a time", self.passes(*options, *worker("consume")))
+        command = worker("binds_a_port", port)
+        self.assertNotIn("one at a time", self.passes(*options, *command))
+        self.assertIn("trials ran one at a time", self.passes("--no-isolation", *options, *command))
+        self.assertNotIn("one at a time", self.passes("--no-isolation", *options, *worker("consume")))
 
 
 class ReleasedFiles(WithOneMessage):

@@ -11,7 +11,7 @@ import sys
 import unittest
 
 from test_kafka import consumer
-from test_verdicts import HERE, KILLED_AFTER, KILLED_BEFORE, ONE, InAFolder, queue_worker
+from test_verdicts import HERE, KILLED_AFTER, KILLED_BEFORE, ONE, REAL_FOLDER, InAFolder, queue_worker
 
 ALONE = ("--workers", "1")
 # It needs no restart, and so is the quickest fault.
@@ -60,24 +60,25 @@ class NothingSeenIsDropped(WithOneWorker):
                     "a violation was seen and not confirmed",
                     f"logs {jobs}/twice-o-1/worker-1.log",
                 ]
-                self.gives(
-                    2, texts, "--jobs", jobs, "--out", jobs, *KILLED_BEFORE, *on_rabbitmq("races_once")
-                )
+                options = (*REAL_FOLDER, "--jobs", jobs, "--out", jobs, *KILLED_BEFORE)
+                self.gives(2, texts, *options, *on_rabbitmq("races_once"))
                 self.assertIn("raced", (self.folder / jobs / "twice-o-1/worker-1.log").read_text())
                 self.assertTrue((self.folder / jobs / "twice-o-1.json").exists())
 
     def test_unseen_server(self):
         port = str(self.listen(("127.0.0.1", 0)).getsockname()[1])
-        text = f"reach without redeliver: 127.0.0.1:{port} "
-        self.gives(0, [text], *QUICK, *on_rabbitmq("mails", port))
+        text = f"reach outside the test: 127.0.0.1:{port} "
+        options = ("--allow-port", port, *QUICK)
+        self.gives(0, [text], *options, *on_rabbitmq("mails", port))
         # In real time, redeliver only samples the open sockets, and a brief connection may fall in between.
-        self.gives(0, [text], "--real-time", *QUICK, *on_rabbitmq("keeps_connection", port))
+        self.gives(0, [text], "--real-time", *options, *on_rabbitmq("keeps_connection", port))
         path = str(self.folder / "mail.socket")
         self.listen(path, socket.AF_UNIX)
-        self.gives(0, [f"reach without redeliver: {path} "], *QUICK, *on_rabbitmq("mails", path))
+        options = ("--allow-path", path, *QUICK)
+        self.gives(0, [f"reach outside the test: {path} "], *options, *on_rabbitmq("mails", path))
 
     def test_own_server_is_not_unseen(self):
-        self.assertNotIn("without redeliver", self.gives(0, [], *QUICK, *on_rabbitmq("calls_itself")))
+        self.assertNotIn("outside the test", self.gives(0, [], *QUICK, *on_rabbitmq("calls_itself")))
 
     def test_result_names_what_else_is_read(self):
         def result(*arguments, **environment):

@@ -19,6 +19,8 @@ HERE = Path(__file__).resolve().parent
 ONE = ("--messages", "1")
 KILLED_BEFORE = ("--only", "killed-before")
 KILLED_AFTER = ("--only", "killed-after")
+# For a test that reads what its worker has written.
+REAL_FOLDER = ("--allow-path", ".")
 
 
 def stream_worker(*habit):
@@ -169,7 +171,8 @@ class NoUntruePass(InAFolder):
 
     def test_worker_that_survives_its_kill(self):
         launcher = self.start(
-            "--workers", "1", "--", "sh", "-c", "echo {port} > port.new; mv port.new port; sleep 60"
+            *("--no-isolation", "--workers", "1"),
+            *("--", "sh", "-c", "echo {port} > port.new; mv port.new port; sleep 60"),
         )
         while not (self.folder / "port").exists():
             time.sleep(0.05)

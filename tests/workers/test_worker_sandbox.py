@@ -92,7 +92,7 @@ class PrivateCopies(WithOriginals):
         with contextlib.closing(sqlite3.connect(self.folder / "paid.db")) as database:
             database.executescript("pragma journal_mode = wal; create table paid (id primary key)")
         before = (self.folder / "paid.db").read_bytes()
-        rows = "import sqlite3; print(*sqlite3.connect('paid.db', 60).execute('select * from paid'), sep='\\n')"
+        rows = "import sqlite3; print(*sqlite3.connect('paid.db').execute('select * from paid'), sep='\\n')"
         options = ("--effects", f'{sys.executable} -c "{rows}"', *ONE, "--only", "answer-lost")
         worker = ("--", sys.executable, HERE / "sqlite_worker.py", "{name}")
         self.gives(1, ["DEAF"], *options, *worker, "deaf")
