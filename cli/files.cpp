@@ -94,6 +94,17 @@ void make_folder(const std::filesystem::path& folder) {
     if (failure) throw OutputError("cannot create " + folder.string(), failure.value());
 }
 
+/// Appends a suffix to `name`, and creates that file. Returns its descriptor, or -1. Unlike
+/// mkstemp(), this lets the kernel apply the umask and the folder's default ACL to `mode`.
+int create_unique_file(std::string& name, ::mode_t mode) {
+    const std::string stem = name;
+    for (int number = 0;; ++number) {
+        name = fmt::format("{}.{}-{}", stem, ::getpid(), number);
+        const int file = ::open(name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+        if (file >= 0 || errno != EEXIST) return file;
+    }
+}
+
 }  // namespace
 
 std::string read_file(const std::string& path) {
@@ -106,23 +117,21 @@ std::string read_file(const std::string& path) {
 
 void write_file(const std::filesystem::path& path, std::string_view text, Readers readers) {
     if (path.has_parent_path()) make_folder(path.parent_path());
-    std::string name = path.string() + ".XXXXXX";
-    Descriptor file(::mkostemp(name.data(), O_CLOEXEC));
+    std::string name = path.string();
+    Descriptor file(create_unique_file(name, readers == Readers::owner ? 0600 : 0666));
     if (!file.is_open()) throw OutputError("cannot write " + path.string(), errno);
     Aside aside{name};
     Output output(file.number(), path.string());
     path.extension() == ".gz" ? output.print_bytes(text) : output.print(text);
     output.flush();
-    const ::mode_t mode = readers == Readers::owner ? 0600 : 0644;
-    if (::fchmod(file.number(), mode) != 0 || file.close() != 0)
-        throw OutputError("cannot write " + path.string(), errno);
+    if (file.close() != 0) throw OutputError("cannot write " + path.string(), errno);
     aside.rename_to(path);
 }
 
 void try_folder(const std::filesystem::path& folder) {
     make_folder(folder);
-    std::string name = (folder / "trial.XXXXXX").string();
-    const Descriptor file(::mkostemp(name.data(), O_CLOEXEC));
+    std::string name = (folder / "trial").string();
+    const Descriptor file(create_unique_file(name, 0600));
     if (!file.is_open()) throw OutputError("cannot write into " + folder.string(), errno);
     const Aside goes_away{name};
 }

@@ -22,7 +22,7 @@ constexpr std::uint64_t highest_number = std::uint64_t{1} << 60U;
 Descriptor open_locked(const std::filesystem::path& path) {
     std::error_code ignored;
     std::filesystem::create_directories(path.parent_path(), ignored);
-    Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
+    Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666));
     // Another run holds the lock for microseconds, unless somebody has stopped that run.
     constexpr int attempts = 1000;
     for (int i = 0; file.is_open() && i < attempts && ::flock(file.get(), LOCK_EX | LOCK_NB) != 0;

@@ -1,6 +1,6 @@
 // Preloaded into redeliver by test_own_failures.py, to stand for a bug at any point of a run.
 //
-// FAILING_CALL is `ppoll` or `mkostemp`. The calls from number FAILING_FROM to FAILING_TO throw.
+// FAILING_CALL is `ppoll` or `rename`. The calls from number FAILING_FROM to FAILING_TO throw.
 // At exit, the number of calls is written to the file FAILING_COUNT.
 
 #include <dlfcn.h>
@@ -61,7 +61,7 @@ Calls calls;
 
 int failing_ppoll(const pollfd* sockets, nfds_t count, const timespec* timeout,
                   const sigset_t* mask) asm("ppoll");
-int failing_mkostemp(const char* pattern, int flags) asm("mkostemp");
+int failing_rename(const char* from, const char* to) asm("rename");
 
 int failing_ppoll(const pollfd* sockets, nfds_t count, const timespec* timeout,
                   const sigset_t* mask) {
@@ -69,7 +69,7 @@ int failing_ppoll(const pollfd* sockets, nfds_t count, const timespec* timeout,
     return next<decltype(failing_ppoll)>("ppoll")(sockets, count, timeout, mask);
 }
 
-int failing_mkostemp(const char* pattern, int flags) {
-    calls.count("mkostemp");
-    return next<decltype(failing_mkostemp)>("mkostemp")(pattern, flags);
+int failing_rename(const char* from, const char* to) {
+    calls.count("rename");
+    return next<decltype(failing_rename)>("rename")(from, to);
 }
