@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -52,5 +53,8 @@ using Command = std::variant<ListOptions, InitOptions, InitWorkerOptions, RunOpt
 Command parse_arguments(int argc, const char* const* argv);
 /// The same without the name of the program.
 Command parse_arguments(std::vector<std::string> words);
+
+/// Whether a first word is a command or an option, even if a file has that name.
+bool is_command_name(std::string_view word);
 
 }  // namespace redeliver::cli

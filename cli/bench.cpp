@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "cli/files.h"
+#include "cli/own_files.h"
 #include "cli/progress.h"
 #include "explore/bugs/bug_bench.h"
 #include "reports/campaign/bug_bench.h"
@@ -59,18 +60,18 @@ BugBench hunt_bugs(const BenchOptions& options, Streams& streams) {
 
 void keep_bugs(const std::filesystem::path& folder, const BugBench& bench,
                std::string_view command) {
-    write_file(folder / "report.json", reports::bug_bench_document(bench));
-    write_file(folder / "report.html", reports::bug_bench_page(bench, command));
+    write_output(folder / "report.json", reports::bug_bench_document(bench));
+    write_output(folder / "report.html", reports::bug_bench_page(bench, command));
     for (const BugResult& result : bench.bugs)
         // Whoever found it.
         if (const scenarios::SmallCase* const smallest = reports::smallest_case(result))
-            write_file(folder / result.bug->name / "case.json",
-                       scenarios::write_case(smallest->best));
+            write_output(folder / result.bug->name / "case.json",
+                         scenarios::write_case(smallest->best));
 }
 
 ExitCode bench(const BenchOptions& options, Streams& streams) {
-    if (options.folder) try_folder(*options.folder);
     const BugBench result = hunt_bugs(options, streams);
+    streams.has_violation = !result.is_as_it_should_be();
     if (options.folder) keep_bugs(*options.folder, result, streams.typed);
     streams.out.print(answer(result, options.format, streams.look));
     if (options.folder && options.format == BenchOptions::Format::text)

@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "cli/files.h"
+#include "cli/own_files.h"
 #include "reports/exports/exports.h"
 #include "reports/text/words.h"
 #include "reports/trace/traced_case.h"
@@ -16,8 +17,8 @@ void write_page(scenarios::TrialRunner& runner, explore::ExplainedCase& explaine
     reports::Trace trace = reports::traced_case(runner, explained);
     trace.explanation->original = system_of(explained.shrunk.best.scenario).program() + " replay " +
                                   reports::shell_word((folder / "case.json").string());
-    write_file(folder / "trace.jsonl", write_trace(trace));
-    write_file(folder / "report.html", html(trace));
+    write_output(folder / "trace.jsonl", write_trace(trace));
+    write_output(folder / "report.html", html(trace));
     explained.page = fmt::format("{}#step={}", (folder / "report.html").string(),
                                  explained.broken().verdict.step);
 }

@@ -7,6 +7,7 @@
 #include <csignal>
 #include <exception>
 #include <new>
+#include <optional>
 #include <string>
 
 #include "cli/arguments.h"
@@ -16,10 +17,11 @@
 #include "cli/help_page.h"
 #include "cli/interruption.h"
 #include "cli/output.h"
+#include "cli/output_folder.h"
 #include "cli/shell_files.h"
-#include "cli/stale_reports.h"
 #include "cli/terminal.h"
 #include "cli/test_merge.h"
+#include "cli/test_shard.h"
 #include "explore/trial/trial.h"
 #include "reports/text/words.h"
 #include "scenarios/json/bad_input.h"
@@ -31,24 +33,74 @@ namespace redeliver::cli {
 
 namespace {
 
+/// Holds the command's output folder until the command has ended.
+class FolderClaim {
+public:
+    void take(const FolderUse& use) {
+        is_tried_ = true;
+        folder_.emplace(use);
+    }
+
+    /// For a command that has failed. If it never got as far as its folder, CI would publish the
+    /// reports of an earlier run as its result.
+    void take_after_error(const std::vector<std::string>& words) try {
+        if (!is_tried_) take(intended_folder_use(words));
+    } catch (const std::runtime_error&) {
+        return;  // The user must fix the first error anyway, and then sees this one.
+    }
+
+private:
+    bool is_tried_ = false;
+    std::optional<OutputFolder> folder_;
+};
+
+std::optional<tester::Shard> shard_of(const std::optional<JournalHeader>& header) {
+    if (!header) return {};
+    return tester::Shard{static_cast<std::uint32_t>(header->shard),
+                         static_cast<std::uint32_t>(header->shards)};
+}
+
+/// A merge of tests writes the reports of `redeliver test`.
+FolderUse use_of_merged_tests(const MergeOptions& options) {
+    FolderUse use = folder_use("test", options.folder.value_or("out"));
+    if (use.folder.empty()) throw UsageError("--out: found '', expected a folder");
+    if (is_folder_of_shard(use.folder))
+        throw UsageError("--out: " + use.folder.string() +
+                         " is the folder of a shard; choose another one");
+    use.is_optional = false;
+    if (!options.folder) use.marks = FolderUse::Marks::existing;
+    return use;
+}
+
 /// Carries out one command.
 struct CarryOut {
     Streams& streams;
+    FolderClaim& claim;
 
     ExitCode operator()(const ListOptions& options) const {
         return list(options, streams.look, streams.out);
     }
-    ExitCode operator()(const RunOptions& options) const { return run(options, streams); }
-    ExitCode operator()(const SweepOptions& options) const { return sweep(options, streams); }
+    ExitCode operator()(const RunOptions& options) const {
+        claim.take(folder_use("run", options.folder, shard_of(options.shard)));
+        return run(options, streams);
+    }
+    ExitCode operator()(const SweepOptions& options) const {
+        claim.take(folder_use("sweep", options.folder));
+        return sweep(options, streams);
+    }
     ExitCode operator()(const InitOptions& options) const { return init(options, streams); }
     ExitCode operator()(const InitWorkerOptions& options) const {
         return init_worker(options, streams);
     }
     ExitCode operator()(const ReplayOptions& options) const { return replay(options, streams); }
     ExitCode operator()(const ExplainOptions& options) const { return explain(options, streams); }
-    ExitCode operator()(const ExploreOptions& options) const { return explore(options, streams); }
+    ExitCode operator()(const ExploreOptions& options) const {
+        claim.take(folder_use("explore", options.folder, shard_of(options.shard)));
+        return explore(options, streams);
+    }
     ExitCode operator()(const MergeOptions& options) const {
         const ShardFiles files = find_shard_files(options.places);
+        if (files.journals.empty()) claim.take(use_of_merged_tests(options));
         if (!files.surveys.empty()) return merge_flows(files.surveys, options, streams);
         if (!files.tests.empty()) return merge_tests(files.tests, options, streams);
         const Merge merge(files.journals, options);
@@ -58,28 +110,46 @@ struct CarryOut {
                                                " of `" + merge.header().command() + "`") +
                           "\n");
         streams.err.flush();
+        merge.tell_of_starts(streams);
         Command command = parse_arguments(merge.words());
         // Pages name the command that makes them again, on one machine.
         streams.typed = JournalHeader{.arguments = merge.words()}.command();
         if (auto* const of_run = std::get_if<RunOptions>(&command)) {
             of_run->merge = &merge;
-            return run(*of_run, streams);
+            return (*this)(*of_run);
         }
         auto* const of_explore = std::get_if<ExploreOptions>(&command);
         if (of_explore == nullptr || of_explore->is_by_step)
             throw UsageError("no shard can have run `" + merge.header().command() + "`");
         of_explore->merge = &merge;
-        return explore(*of_explore, streams);
+        return (*this)(*of_explore);
     }
-    ExitCode operator()(const ReportOptions& options) const { return report(options, streams); }
-    ExitCode operator()(const BenchOptions& options) const { return bench(options, streams); }
+    ExitCode operator()(const ReportOptions& options) const {
+        FolderUse use = folder_use("report", options.folder);
+        use.files.clear();
+        for (const reports::Export* const form : options.forms) use.files.push_back(form->file);
+        claim.take(use);
+        return report(options, streams);
+    }
+    ExitCode operator()(const BenchOptions& options) const {
+        claim.take(folder_use("bench", options.folder));
+        return bench(options, streams);
+    }
     ExitCode operator()(const ServeOptions& options) const {
         return serve(options, streams.out, streams.err);
     }
-    ExitCode operator()(const TestOptions& options) const { return test(options, streams); }
+    ExitCode operator()(const TestOptions& options) const {
+        // `--case` replays one trial, and leaves the reports of the full run alone.
+        if (!options.replayed && !options.prints_schema)
+            claim.take(folder_use("test", options.folder, options.shard));
+        return test(options, streams);
+    }
     ExitCode operator()(const LessonOptions& options) const { return lesson(options, streams); }
     ExitCode operator()(const ReviewOptions& options) const { return review(options, streams); }
-    ExitCode operator()(const CourseOptions& options) const { return course(options, streams); }
+    ExitCode operator()(const CourseOptions& options) const {
+        if (!options.copy) claim.take(folder_use("course", options.folder));
+        return course(options, streams);
+    }
     ExitCode operator()(const GradeOptions& options) const { return grade(options, streams); }
     ExitCode operator()(const VersionOptions& options) const {
         return version(options.format, streams.out);
@@ -110,9 +180,10 @@ struct CarryOut {
 };
 
 /// The command's own end, or how it failed, in which case `complaint` says why.
-ExitCode attempt(int argc, const char* const* argv, Streams& streams, std::string& complaint) {
+ExitCode attempt(int argc, const char* const* argv, Streams& streams, FolderClaim& claim,
+                 std::string& complaint) {
     try {
-        const ExitCode code = std::visit(CarryOut{streams}, parse_arguments(argc, argv));
+        const ExitCode code = std::visit(CarryOut{streams, claim}, parse_arguments(argc, argv));
         streams.out.flush();
         return code;
     } catch (const scenarios::Interrupted&) {
@@ -125,6 +196,7 @@ ExitCode attempt(int argc, const char* const* argv, Streams& streams, std::strin
         return ExitCode::usage;
     } catch (const OutputError& error) {
         if (!error.is_unread()) complaint = error.what();
+        if (streams.has_violation) return ExitCode::not_as_expected;
     } catch (const sim::HarnessError& error) {
         complaint = std::string("the harness itself is wrong: ") + error.what();
     } catch (const std::bad_alloc&) {
@@ -152,11 +224,6 @@ void occupy_closed_streams() {
         if (::fcntl(stream, F_GETFD) < 0) ::open("/dev/null", O_RDONLY);
 }
 
-bool is_a_verdict(ExitCode code) {
-    return code == ExitCode::as_expected || code == ExitCode::not_as_expected ||
-           code == ExitCode::inconclusive;
-}
-
 std::string typed(int argc, const char* const* argv) {
     std::string line = "redeliver";
     for (int i = 1; i < argc; ++i) line += " " + reports::shell_word(argv[i]);
@@ -181,13 +248,11 @@ int run_command_line(int argc, const char* const* argv) {
                     .err_look = look_in(err_surroundings),
                     .err_is_terminal = err_surroundings.is_terminal,
                     .typed = typed(argc, argv)};
-    const StaleReports stale_reports({argv + std::min(argc, 1), argv + argc});
+    FolderClaim claim;
     std::string complaint;
-    const ExitCode code = attempt(argc, argv, streams, complaint);
-    if (const auto folder = is_a_verdict(code) ? std::nullopt : stale_reports.remove()) {
-        const std::string note = "removed the reports of an earlier run from " + folder->string();
-        complaint += complaint.empty() ? note : " (" + note + ")";
-    }
+    const ExitCode code = attempt(argc, argv, streams, claim, complaint);
+    if (code == ExitCode::usage || code == ExitCode::harness)
+        claim.take_after_error({argv + std::min(argc, 1), argv + argc});
     if (!complaint.empty()) complain(complaint, err);
     return static_cast<int>(code);
 }

@@ -14,4 +14,7 @@ OutputError::OutputError(const std::string& what, int reason)
           scenarios::printable(what + ": " + std::generic_category().message(reason))),
       reason_(reason) {}
 
+OutputError::OutputError(const std::string& message)
+    : std::runtime_error(scenarios::printable(message)) {}
+
 }  // namespace redeliver::cli

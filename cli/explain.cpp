@@ -12,6 +12,7 @@
 #include "cli/fix_checks.h"
 #include "cli/inputs.h"
 #include "cli/interruption.h"
+#include "cli/own_files.h"
 #include "cli/progress.h"
 #include "explore/explain/explained_case.h"
 #include "explore/search/campaign.h"
@@ -209,12 +210,13 @@ private:
         if (is_file(options_.what) && std::filesystem::equivalent(file, options_.what, none))
             throw UsageError(
                 fmt::format("--out: {} is the case to explain, and would be written over", file));
+        refuse_foreign_file(file);
     }
 
     void keep(const Case& best) const {
         if (!options_.file) return;
         // In a folder by name: "small.json" lies in the current one.
-        write_file(std::filesystem::absolute(*options_.file), scenarios::write_case(best));
+        write_output(std::filesystem::absolute(*options_.file), scenarios::write_case(best));
     }
 
     ExitCode say_that_nothing_broke() {

@@ -12,6 +12,7 @@
 #include "cli/forecast.h"
 #include "cli/inputs.h"
 #include "cli/interruption.h"
+#include "cli/own_files.h"
 #include "cli/shard.h"
 #include "cli/story_exploration.h"
 #include "explore/course/crash_points.h"
@@ -74,15 +75,22 @@ public:
 
     ExitCode run() {
         for (const Selected& story : stories_) check_search(options_, story);
-        if (options_.folder) try_folder(folder_);
         for (const Selected& story : stories_) warn_of_overload(story.scenario, streams_);
         if (options_.shard) return run_shard(*options_.shard);
         if (options_.merge != nullptr) options_.merge->check(stories_);
         for (const Selected& story : stories_) for_story(story, [&] { explore_story(story); });
-        if (options_.folder) write_reports();
-        print_results();
-        if (Interruption::has_come()) return Interruption::exit_code();
         const scenarios::Conclusion outcome = reports::worst_outcome(suite_);
+        // A signal after the last trial changes no outcome, but the reports must not turn green.
+        const bool stays_unfinished =
+            Interruption::has_come() && outcome == scenarios::Conclusion::as_expected;
+        Writing writing;
+        const bool has_page =
+            options_.folder && !stays_unfinished && writing.attempt([&] { write_reports(); });
+        print_results();
+        if (has_page && options_.format != Format::json) streams_.out.print(opening_line(folder_));
+        streams_.out.flush();
+        writing.finish();
+        if (Interruption::has_come()) return Interruption::exit_code();
         if (outcome == scenarios::Conclusion::wrong) return ExitCode::not_as_expected;
         return outcome == scenarios::Conclusion::inconclusive ? ExitCode::inconclusive
                                                               : ExitCode::as_expected;
@@ -127,6 +135,7 @@ private:
     void explore_story(const Selected& story) {
         StoryExploration& exploration = explorations_.emplace_back(options_, story, streams_);
         const reports::Explored& explored = search(exploration, story);
+        streams_.has_violation |= explored.judgement.outcome == scenarios::Conclusion::wrong;
         // The search for a fix can take longer than the exploration, and the verdict need not wait.
         if (options_.format == Format::text) {
             streams_.out.print(is_suite_
@@ -158,16 +167,16 @@ private:
     void write_reports() const {
         for (const reports::ExploredStory& story : suite_) {
             const std::filesystem::path folder = is_suite_ ? folder_ / story.name : folder_;
-            write_file(folder / "report.json",
-                       exploration_document(story.explored, story.breaches));
-            write_file(folder / "report.html",
-                       exploration_page(story.explored, story.breaches,
-                                        is_suite_ ? story.command : streams_.typed));
+            write_output(folder / "report.json",
+                         exploration_document(story.explored, story.breaches));
+            write_output(folder / "report.html",
+                         exploration_page(story.explored, story.breaches,
+                                          is_suite_ ? story.command : streams_.typed));
         }
-        write_file(folder_ / "junit.xml", explorations_junit(suite_));
+        write_output(folder_ / "junit.xml", explorations_junit(suite_));
         if (!is_suite_) return;
-        write_file(folder_ / "report.json", explorations_document(suite_));
-        write_file(folder_ / "report.html", explorations_page(suite_, streams_.typed));
+        write_output(folder_ / "report.json", explorations_document(suite_));
+        write_output(folder_ / "report.html", explorations_page(suite_, streams_.typed));
     }
 
     std::string details_of(const reports::ExploredStory& story) const {
@@ -194,7 +203,6 @@ private:
                                           ? explorations_document(suite_)
                                           : exploration_document(first.explored, first.breaches));
         streams_.out.print(is_suite_ ? suite_text() : details_of(first));
-        if (options_.folder) streams_.out.print(opening_line(folder_));
     }
 
     const ExploreOptions& options_;

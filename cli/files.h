@@ -18,7 +18,8 @@ std::string read_file(const std::string& path);
 enum class Readers : std::uint8_t { anybody, owner };
 
 /// Writes a file as a whole or not at all: aside, in the same folder, then renamed. Makes the
-/// folders on the way. Throws OutputError, and leaves nothing half-written behind.
+/// folders on the way. Throws OutputError, and leaves nothing half-written behind. The umask can
+/// exclude further readers. In an output folder, use write_output(), which spares the user's files.
 void write_file(const std::filesystem::path& path, std::string_view text,
                 Readers readers = Readers::anybody);
 

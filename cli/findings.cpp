@@ -10,6 +10,7 @@
 #include "cli/files.h"
 #include "cli/fix_checks.h"
 #include "cli/interruption.h"
+#include "cli/own_files.h"
 #include "reports/text/words.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/json/limits.h"
@@ -77,7 +78,7 @@ void Findings::keep(const Selected& story, const scenarios::StoryResult& result)
         const scenarios::Case recorded = make_case(story.scenario, shown.plan, seed, shown.result);
         write([&] {
             const auto path = path_of(story, seed, "case.json");
-            write_file(path, scenarios::write_case(recorded));
+            write_output(path, scenarios::write_case(recorded));
             cases_.insert(path);
         });
     }
@@ -95,7 +96,7 @@ void Findings::keep(const Selected& story, std::uint64_t seed, explore::Explaine
     investigator_.spend(story.scenario, [&](scenarios::TrialRunner& runner) {
         write([&] {
             const auto path = path_of(story, seed, "shrunk.json");
-            write_file(path, scenarios::write_case(explained.shrunk.best));
+            write_output(path, scenarios::write_case(explained.shrunk.best));
             explained.file = path.string();
             write_page(runner, explained);
         });

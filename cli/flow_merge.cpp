@@ -9,6 +9,7 @@
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/review.h"
+#include "cli/shard_sources.h"
 #include "cli/test.h"
 #include "tester/campaign/result/operation_merge.h"
 #include "tester/campaign/result/review.h"
@@ -55,9 +56,10 @@ std::map<std::size_t, FlowShard> read_flow_shards(const std::vector<std::filesys
     for (std::uint32_t index = 1; index <= count; ++index)
         if (!shards.contains(index)) missing.push_back(index);
     if (!missing.empty())
-        throw UsageError(fmt::format(
-            "missing shards: {}; run the same `redeliver test` command with --shard I/{} for each",
-            shard_names(missing, count), count));
+        throw UsageError(
+            fmt::format("missing shards: {}; run the same `redeliver test` command with --shard "
+                        "I/{} for each, and let it finish",
+                        shard_names(missing, count), count));
     return shards;
 }
 
@@ -75,7 +77,10 @@ ExitCode merge_flows(const std::vector<std::filesystem::path>& files, const Merg
     TestOptions test = {.folder = options.folder.value_or("out"),
                         .is_json = options.format == Format::json,
                         .is_verbose = options.is_verbose};
-    if (test.folder.empty()) throw UsageError("--out: found '', expected a folder");
+    std::vector<std::filesystem::path> folders;
+    folders.reserve(shards.size());
+    for (const auto& [index, shard] : shards) folders.push_back(shard.path.parent_path());
+    check_shard_sources(folders, streams);
     const tester::KnownBreaches known(first.accepted, first.path);
     tester::Result whole;
     tester::FlowSurvey& survey = whole.survey.emplace(first.survey);

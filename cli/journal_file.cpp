@@ -18,6 +18,7 @@
 #include "cli/numbers.h"
 #include "cli/output.h"
 #include "cli/program.h"
+#include "cli/shard.h"
 #include "reports/text/words.h"
 #include "scenarios/json/parse.h"
 #include "tester/topology/shard.h"
@@ -48,6 +49,7 @@ std::string header_line(const JournalHeader& header) {
     put("build", json::text_value(header.build));
     put("arguments", std::move(arguments));
     put("stories", json::text_value(header.stories));
+    put("started", json::text_value(header.started));
     std::string line = json::print(document);
     std::erase(line, '\n');
     return line;
@@ -69,6 +71,7 @@ JournalHeader read_header(const std::string& line, const std::string& path) {
         throw UsageError(fmt::format("{}: found a journal of version {}, allowed is {}", path,
                                      describe(member("journal")), journal_version));
     JournalHeader header{.build = member("build").text, .stories = member("stories").text};
+    if (const auto* const started = document.find("started")) header.started = started->text;
     header.shards =
         parse_number(path + ": shards", member("shards").text, {1, tester::most_shards});
     header.shard = parse_number(path + ": shard", member("shard").text, {1, header.shards});
@@ -95,10 +98,41 @@ std::string_view checked_part(std::string_view line) {
     return line.substr(std::min<std::size_t>(line.size(), 9));
 }
 
+std::filesystem::path journal_path(const std::filesystem::path& folder, std::uint64_t shard,
+                                   std::uint64_t shards) {
+    return folder / fmt::format("shard-{}-of-{}.journal", shard, shards);
+}
+
+void lock_journal(const tester::Descriptor& file, const std::string& name) {
+    // Ignore other errors, because some network file systems have no locks. The checksums would
+    // still reveal two concurrent writers.
+    if (::flock(file.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
+        throw UsageError(name + ": another process is running this shard");
+}
+
+/// Whether the file is empty, or holds the start of a journal that was cut off by a kill.
+bool starts_like_journal(const std::filesystem::path& path) {
+    constexpr std::string_view start = R"({  "journal": )";
+    std::string head(start.size(), '\0');
+    std::ifstream file(path, std::ios::binary);
+    head.resize(static_cast<std::size_t>(file.read(head.data(), std::ssize(head)).gcount()));
+    return start.starts_with(head);
+}
+
 }  // namespace
 
 std::uint64_t checksum_of(std::string_view text, std::uint64_t before) {
     return ::crc32_z(before, reinterpret_cast<const Bytef*>(text.data()), text.size());
+}
+
+std::optional<std::uint64_t> checksum_of_file(const std::filesystem::path& path) {
+    std::ifstream file(path, std::ios::binary);
+    if (!file) return {};
+    std::uint64_t checksum = 0;
+    std::string block(std::size_t{1} << 16, '\0');
+    while (file.read(block.data(), std::ssize(block)).gcount() > 0)
+        checksum = checksum_of({block.data(), static_cast<std::size_t>(file.gcount())}, checksum);
+    return checksum;
 }
 
 std::string JournalHeader::command() const {
@@ -134,19 +168,18 @@ JournalFile::JournalFile(std::filesystem::path path) : path_(std::move(path)) {
 }
 
 JournalFile::JournalFile(const std::filesystem::path& folder, const JournalHeader& header)
-    : path_(folder / fmt::format("shard-{}-of-{}.journal", header.shard, header.shards)) {
+    : path_(journal_path(folder, header.shard, header.shards)) {
     const std::string line = header_line(header);
     // Parse the header back, so that an unreadable one fails here and not later in `merge`.
     read_header(line, "the command line");
     try_folder(folder);
     const std::string name = path_.string();
     file_ =
-        tester::Descriptor(::open(name.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+        tester::Descriptor(::open(name.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666));
     if (!file_.is_open()) throw OutputError("cannot write " + name, errno);
-    // Ignore other errors, because some network file systems have no locks. The checksums would
-    // still reveal two concurrent writers.
-    if (::flock(file_.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
-        throw UsageError(name + ": another process is running this shard");
+    lock_journal(file_, name);
+    if (!starts_like_journal(path_))
+        throw UsageError(name + ": this is no journal; move it, or choose another --out");
     const bool exists = scan();
     if (exists) {
         auto why = header_.difference(header, "this shard");
@@ -160,6 +193,23 @@ JournalFile::JournalFile(const std::filesystem::path& folder, const JournalHeade
     header_ = header;
     checksum_ = checksum_of(line, 0);
     write(line);
+}
+
+void JournalFile::mark_as_unfinished(const std::filesystem::path& folder,
+                                     const tester::Shard& shard) {
+    const std::filesystem::path path = journal_path(folder, shard.index, shard.count);
+    const tester::Descriptor file(::open(path.c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC));
+    // A shard that cannot open its journal fails later, with the reason.
+    if (!file.is_open()) return;
+    lock_journal(file, path.string());
+    if (!starts_like_journal(path)) return;
+    JournalFile journal;
+    journal.path_ = path;
+    if (!journal.scan() || !journal.is_complete_ || journal.header_.build != journal_build())
+        return;
+    const std::size_t end_line = fmt::formatted_size("{:08x} {}\n", 0, journal_end);
+    if (::ftruncate(file.get(), static_cast<::off_t>(journal.good_bytes_ - end_line)) != 0)
+        throw OutputError("cannot write " + path.string(), errno);
 }
 
 bool JournalFile::scan() {

@@ -11,6 +11,7 @@
 
 #include "explore/search/journal.h"
 #include "tester/process/descriptor.h"
+#include "tester/topology/shard.h"
 
 namespace redeliver::cli {
 
@@ -24,6 +25,8 @@ struct JournalHeader {
     std::vector<std::string> arguments = {};
     /// A checksum of the stories with their settings.
     std::string stories = {};
+    /// When the shard first started, as present_time() gives it.
+    std::string started = {};
 
     /// Describes how this header's campaign differs from that of `other`. Nullopt if they are the
     /// same.
@@ -45,6 +48,11 @@ public:
     /// Creates the shard's journal in `folder`, or resumes an existing one. Throws UsageError if
     /// the file belongs to another campaign or is in use, and OutputError if it cannot be written.
     JournalFile(const std::filesystem::path& folder, const JournalHeader& header);
+
+    /// Removes the `end` line of the shard's journal, so that `merge` refuses it until the shard
+    /// has finished again. Its trials stay. Does nothing to the journal of another build, which
+    /// this build cannot merge. Throws UsageError if the shard is running, and OutputError.
+    static void mark_as_unfinished(const std::filesystem::path& folder, const tester::Shard& shard);
 
     static bool has_journal_name(const std::filesystem::path& path);
 
@@ -73,6 +81,8 @@ private:
         std::uint64_t next_block = 0;
     };
 
+    JournalFile() = default;
+
     /// Reads the header and indexes the valid entries. Returns false if the header line is
     /// incomplete.
     bool scan();
@@ -93,5 +103,7 @@ private:
 
 /// CRC-32 of `text`, continued from `before`.
 std::uint64_t checksum_of(std::string_view text, std::uint64_t before);
+/// CRC-32 of a file's content, or nullopt if it cannot be opened.
+std::optional<std::uint64_t> checksum_of_file(const std::filesystem::path& path);
 
 }  // namespace redeliver::cli

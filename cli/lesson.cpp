@@ -17,6 +17,7 @@
 #include "cli/grade.h"
 #include "cli/inputs.h"
 #include "cli/lesson_files.h"
+#include "cli/own_files.h"
 #include "reports/course/lesson_text.h"
 #include "reports/course/trial_picture.h"
 #include "reports/text/columns.h"
@@ -186,7 +187,6 @@ ExitCode course(const CourseOptions& options, Streams& streams) {
     }
     reports::Course all = read_course(options.lessons);
     const std::filesystem::path folder(options.folder.value());
-    try_folder(folder);
     // Write no file until every lesson has passed, so that an earlier website stays intact.
     std::vector<std::pair<std::string, std::string>> files;
     const std::optional<std::string> playground = playground_page(options.playground, all);
@@ -212,7 +212,8 @@ ExitCode course(const CourseOptions& options, Streams& streams) {
     files.emplace_back("course.js", reports::course_script());
     files.emplace_back("course.css", reports::course_style());
     files.emplace_back("index.html", course_index(all));
-    for (const auto& [name, text] : files) write_file(folder / name, text);
+    for (const auto& [name, text] : files) refuse_foreign_file(folder / name);
+    for (const auto& [name, text] : files) write_output(folder / name, text);
     std::string pages = reports::counted(all.lessons.size(), "lesson");
     if (!all.challenges.empty())
         pages += " and " + reports::counted(all.challenges.size(), "challenge");

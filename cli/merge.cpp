@@ -39,9 +39,9 @@ std::vector<std::filesystem::path> shard_files_at(const std::string& place) {
         throw UsageError(fmt::format("cannot read {}: {}", place, error.code().message()));
     }
     if (found.empty())
-        throw UsageError(
-            place +
-            ": found no journal and no shard.json; give the --out folder of a run with --shard");
+        throw UsageError(place +
+                         ": found no journal and no shard.json; give the --out folder of a run "
+                         "with --shard, after its shards have finished");
     std::ranges::sort(found);
     return found;
 }
@@ -136,6 +136,13 @@ void Merge::check(std::span<const Selected> stories) const {
     if (with_stories(header(), stories).stories == header().stories) return;
     throw UsageError(fmt::format("the story or system of `{}` has changed since {} was written",
                                  header().command(), files_.front().path().string()));
+}
+
+void Merge::tell_of_starts(Streams& streams) const {
+    std::map<std::uint64_t, std::string> starts;
+    for (const JournalFile& file : files_) starts[file.header().shard] = file.header().started;
+    for (const auto& [shard, time] : starts)
+        tell_of_shard_start(shard, header().shards, time, streams);
 }
 
 double Merge::seconds() const {

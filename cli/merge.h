@@ -14,6 +14,8 @@
 
 namespace redeliver::cli {
 
+struct Streams;
+
 struct MergeOptions {
     std::vector<std::string> places;
     Format format = Format::text;
@@ -49,6 +51,8 @@ public:
     const std::vector<std::string>& words() const { return words_; }
     /// Throws UsageError if these are not the stories that the shards ran.
     void check(std::span<const Selected> stories) const;
+    /// Prints when each shard started.
+    void tell_of_starts(Streams& streams) const;
     /// The time of all shards together.
     double seconds() const;
 

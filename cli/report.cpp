@@ -5,6 +5,7 @@
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/inputs.h"
+#include "cli/own_files.h"
 #include "cli/progress.h"
 #include "explore/explain/explain.h"
 #include "explore/search/campaign.h"
@@ -119,7 +120,8 @@ private:
 
     void write(const std::string& name, const std::string& text) {
         const std::filesystem::path path = options_.folder / name;
-        write_file(path, text);
+        refuse_foreign_file(path);
+        write_output(path, text);
         streams_.out.print(scenarios::printable(path.string()) + "\n");
     }
 

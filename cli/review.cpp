@@ -11,6 +11,7 @@
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/help.h"
+#include "cli/output_folder.h"
 #include "cli/output_secrets.h"
 #include "cli/review_dialog.h"
 #include "cli/test.h"
@@ -63,16 +64,31 @@ std::string causes_text(const ReviewOptions& options, const reports::Look& look)
     return text;
 }
 
-fs::path evidence_path(const ReviewOptions& options) {
-    const fs::path source = options.source.value_or("out");
+std::optional<fs::path> evidence_in(const fs::path& source) {
     std::error_code error;
     for (const fs::path& file : {source, source / tester::evidence_file_name,
                                  source / fs::path(tester::evidence_file_name).stem()})
         if (fs::is_regular_file(file, error) && file.extension() != ".json") return file;
+    return {};
+}
+
+fs::path evidence_path(const ReviewOptions& options) {
+    const fs::path source = options.source.value_or("out");
+    if (const auto file = evidence_in(source)) return *file;
     throw UsageError(
         fmt::format("review: found no {} in '{}', expected the output folder of redeliver test for "
                     "an application, or that of one shard",
                     tester::evidence_file_name, source.string()));
+}
+
+/// `review --out found` means `review found` if a test has run with `--out found`.
+ReviewOptions with_source(ReviewOptions options) {
+    std::error_code error;
+    if (!options.source && options.out && fs::is_directory(*options.out, error) &&
+        (evidence_in(*options.out) ||
+         fs::exists(fs::path(*options.out) / tester::survey_file_name, error)))
+        std::swap(options.source, options.out);
+    return options;
 }
 
 /// Rebuilds the test options of a stored run. Its worker file and --accept file are read in their
@@ -172,6 +188,8 @@ void refuse_shard(bool is_shard, const ReviewOptions& options) {
 ExitCode review_flows(const ReviewOptions& options, const fs::path& file, Streams& streams) {
     const tester::StoredSurvey stored = tester::read_survey(read_file(file), file);
     refuse_shard(stored.shard.has_value(), options);
+    const OutputFolder claim(
+        folder_use("review", options.out.value_or(file.parent_path()), stored.shard));
     std::map<std::size_t, tester::StoredRun> runs;
     TestOptions test = {.is_json = options.is_json};
     const bool asks = can_ask(options);
@@ -201,7 +219,8 @@ ExitCode review_flows(const ReviewOptions& options, const fs::path& file, Stream
 }  // namespace
 
 void add_review_syntax(Syntax command, ReviewOptions& options) {
-    command.option("folder", "DIR", options.source, "the output folder of the test (default: out)");
+    command.option("folder", "DIR", options.source,
+                   "the output folder of the test (default: --out if it has evidence, or out)");
     command.option("--ignore", "NAME", options.ignored,
                    "one more table or column that is not compared (repeatable)");
     command.option("--accept", "FILE", options.accepted,
@@ -215,7 +234,8 @@ void add_review_syntax(Syntax command, ReviewOptions& options) {
     command.teach(help::after_review);
 }
 
-ExitCode review(const ReviewOptions& options, Streams& streams) {
+ExitCode review(const ReviewOptions& typed, Streams& streams) {
+    const ReviewOptions options = with_source(typed);
     if (options.lists_rules || options.lists_causes) {
         streams.out.print((options.lists_rules ? rules_text : causes_text)(options, streams.look));
         return ExitCode::as_expected;
@@ -230,6 +250,7 @@ ExitCode review(const ReviewOptions& options, Streams& streams) {
     refuse_shard(run.shard.has_value(), options);
     TestOptions test =
         present_options(options, file.has_parent_path() ? file.parent_path() : ".", run);
+    const OutputFolder claim(folder_use("review", test.folder, test.shard));
     try {
         const bool asks = can_ask(options);
         tester::Result result = asks ? judge_in_dialog(test, run, streams) : judge_again(test, run);

@@ -32,6 +32,6 @@ void add_review_syntax(Syntax command, ReviewOptions& options);
 
 /// `redeliver review`: evaluates the evidence (the stored trials) of `redeliver test` again,
 /// without starting any worker.
-ExitCode review(const ReviewOptions& options, Streams& streams);
+ExitCode review(const ReviewOptions& typed, Streams& streams);
 
 }  // namespace redeliver::cli

@@ -15,6 +15,7 @@
 #include "cli/forecast.h"
 #include "cli/inputs.h"
 #include "cli/interruption.h"
+#include "cli/own_files.h"
 #include "cli/progress.h"
 #include "cli/shard.h"
 #include "cli/written.h"
@@ -60,7 +61,6 @@ public:
 
     ExitCode run() {
         check_seeds();
-        if (options_.folder) try_folder(*options_.folder);
         if (options_.merge) options_.merge->check(stories_);
         warn_of_hours();
         if (options_.shard) return run_shard(*options_.shard, options_.folder.value());
@@ -131,6 +131,7 @@ private:
             scenarios::explore(story, *strategy, {.jobs = options_.jobs});
         has_headline_failed_ =
             judge(story, crashes, 0).outcome != scenarios::Conclusion::as_expected;
+        streams_.has_violation |= has_headline_failed_;
         return reports::headline_promises(story, *seeds, crashes, streams_.look) + "\n";
     }
 
@@ -296,6 +297,7 @@ private:
         progress_.begin(story.folder);
         StoryResult result = campaign(story);
         result.name = story.folder;
+        streams_.has_violation |= result.is_wrong();
         progress_.end(result.seeds);
         if (result.seeds == 0 && result.as_expected()) return false;
         guards_.push_back(guards_of(story, result));
@@ -369,12 +371,13 @@ private:
         totals_.seconds =
             std::chrono::duration<double>(std::chrono::steady_clock::now() - began_).count();
         if (options_.merge) totals_.seconds += options_.merge->seconds();
+        totals_.is_unfinished = Interruption::has_come();
         suite.totals = totals_;
         const bool is_text = options_.format == Format::text;
         if (talks() && !totals_.as_expected()) text.insert(0, "\n");
         if (findings_.ran_out())
             text += "The time for explanations ran out. Use the 'explain' commands to continue.\n";
-        say(is_text ? text + summary_line(totals_, streams_.look) : run_document(suite.stories));
+        say(is_text ? text + summary_line(totals_, streams_.look) : suite_document(suite));
         if (options_.folder && writing_.attempt([&] { leave_behind(suite); }) && is_text)
             say((bugs_ ? reports::bug_bench_summary(*bugs_) : "") + opening_line(*options_.folder));
     }
@@ -388,22 +391,26 @@ private:
 
     void leave_behind(reports::Suite& suite) {
         const std::filesystem::path folder(*options_.folder);
+        const bool hunts = options_.bugs == RunOptions::Bugs::hunted && !totals_.is_unfinished;
+        suite.totals.is_unfinished |= hunts;
         write_reports(folder, suite);
-        if (options_.bugs != RunOptions::Bugs::hunted || Interruption::has_come()) return;
+        if (!hunts) return;
         interruption_.reset();  // Nothing is left to tell: a signal may end the hunt at once.
         suite.bug_cases = "planted-bugs";
         bugs_ = hunt_bugs({.repeats = 1, .jobs = options_.jobs}, streams_);
+        streams_.has_violation |= !bugs_->is_as_it_should_be();
         keep_bugs(folder / suite.bug_cases, *bugs_, "redeliver bench --bugs --repeats 1");
         suite.bugs = &*bugs_;
+        suite.totals = totals_;
         write_reports(folder, suite);
     }
 
     static void write_reports(const std::filesystem::path& folder, const reports::Suite& suite) {
-        write_file(folder / "report.json", run_document(suite.stories));
-        write_file(folder / "report.html", suite_page(suite));
-        write_file(folder / "junit.xml", suite_junit(suite));
-        write_file(folder / "summary.md", suite_summary(suite));
-        write_file(folder / "annotations.txt", suite_annotations(suite));
+        write_output(folder / "report.json", suite_document(suite));
+        write_output(folder / "report.html", suite_page(suite));
+        write_output(folder / "junit.xml", suite_junit(suite));
+        write_output(folder / "summary.md", suite_summary(suite));
+        write_output(folder / "annotations.txt", suite_annotations(suite));
     }
 
     /// Runs one of the stories again in the same way.

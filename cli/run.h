@@ -51,6 +51,8 @@ struct Streams {
     bool err_is_terminal = false;
     /// The command line as it was typed: what a report says to make it again.
     std::string typed = {};
+    /// Set as soon as a violation is confirmed. The exit code is then 1 even if a write fails.
+    bool has_violation = false;
 };
 
 /// `redeliver run`: the seeds of each story, judged against what the story expects. Ends early with

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <array>
-#include <fstream>
+#include <ctime>
 #include <stdexcept>
 
 #include "cli/errors.h"
@@ -45,15 +45,25 @@ std::string journal_build() {
     const std::string_view commit = scenarios::build_info().commit;
     if (scenarios::user_systems().empty() && commit != "unknown" && !commit.ends_with("-dirty"))
         return scenarios::build_text();
-    std::ifstream program("/proc/self/exe", std::ios::binary);
-    if (!program)
+    const std::optional<std::uint64_t> checksum = checksum_of_file("/proc/self/exe");
+    if (!checksum)
         throw UsageError("cannot read /proc/self/exe, which tells one build from another");
-    std::uint64_t checksum = 0;
-    std::string block(std::size_t{1} << 16, '\0');
-    while (program.read(block.data(), std::ssize(block)).gcount() > 0)
-        checksum =
-            checksum_of({block.data(), static_cast<std::size_t>(program.gcount())}, checksum);
-    return fmt::format("{} (program {:08x})", scenarios::build_text(), checksum);
+    return fmt::format("{} (program {:08x})", scenarios::build_text(), *checksum);
+}
+
+std::string present_time() {
+    const std::time_t now = std::time(nullptr);
+    std::tm parts{};
+    ::gmtime_r(&now, &parts);
+    std::array<char, 32> text{};
+    return {text.data(), std::strftime(text.data(), text.size(), "%F %T UTC", &parts)};
+}
+
+void tell_of_shard_start(std::uint64_t shard, std::uint64_t shards, const std::string& time,
+                         Streams& streams) {
+    streams.err.print(fmt::format("redeliver: shard {}/{} started at {}\n", shard, shards,
+                                  scenarios::printable(time)));
+    streams.err.flush();
 }
 
 JournalHeader with_stories(JournalHeader header, std::span<const Selected> stories) {
@@ -67,6 +77,7 @@ JournalHeader with_stories(JournalHeader header, std::span<const Selected> stori
         checksum = checksum_of(text, checksum);
     }
     header.build = journal_build();
+    header.started = present_time();
     header.stories = fmt::format("{:08x}", checksum);
     return header;
 }
@@ -83,8 +94,7 @@ std::uint64_t ShardJournal::next_block() const {
 void tell_of_journal(const JournalFile& file, Streams& streams) {
     if (!file.has_entries()) return;
     const std::string path = scenarios::printable(file.path().string());
-    streams.err.print(file.is_complete() ? fmt::format("redeliver: {} is complete already\n", path)
-                                         : fmt::format("redeliver: continuing {}\n", path));
+    streams.err.print(fmt::format("redeliver: continuing {}\n", path));
     streams.err.flush();
 }
 

@@ -25,7 +25,14 @@ std::vector<std::string> campaign_arguments(const std::vector<std::string>& word
 /// not enough: for an unknown or dirty commit, and for a program with a user's own system.
 std::string journal_build();
 
-/// Returns `header` with the build and the checksum of the stories filled in.
+/// `2027-01-08 06:58:30 UTC`
+std::string present_time();
+
+/// Prints a line on stderr, from which the user of `merge` can tell an old shard from a new one.
+void tell_of_shard_start(std::uint64_t shard, std::uint64_t shards, const std::string& time,
+                         Streams& streams);
+
+/// Returns `header` with the build, the time and the checksum of the stories filled in.
 JournalHeader with_stories(JournalHeader header, std::span<const Selected> stories);
 
 /// Reads and appends one story's trial results in the shard's journal file.
@@ -48,7 +55,7 @@ private:
     std::uint64_t story_;
 };
 
-/// Prints a note on stderr if the shard resumes an earlier run, or is already complete.
+/// Prints a note on stderr if the shard resumes an earlier run.
 void tell_of_journal(const JournalFile& file, Streams& streams);
 
 /// Marks the journal complete unless a signal has arrived, and prints the shard's status. `broken`

@@ -10,6 +10,7 @@
 #include "cli/files.h"
 #include "cli/fix_checks.h"
 #include "cli/interruption.h"
+#include "cli/own_files.h"
 #include "cli/progress.h"
 #include "explore/search/replay_settings.h"
 #include "reports/text/words.h"
@@ -166,7 +167,7 @@ std::filesystem::path StoryExploration::path_of(std::string_view promise,
 std::string StoryExploration::save_case(std::string_view promise, std::string_view file,
                                         const scenarios::Case& found) const {
     const auto path = path_of(promise, file);
-    write_file(path, write_case(found));
+    write_output(path, write_case(found));
     return system_of(found.scenario).program() + " replay " + reports::shell_word(path.string());
 }
 

@@ -10,7 +10,7 @@
 
 #include "cli/errors.h"
 #include "cli/files.h"
-#include "cli/report_files.h"
+#include "cli/own_files.h"
 #include "scenarios/json/bad_input.h"
 #include "scenarios/json/parse.h"
 

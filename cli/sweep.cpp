@@ -13,6 +13,7 @@
 #include "cli/files.h"
 #include "cli/inputs.h"
 #include "cli/interruption.h"
+#include "cli/own_files.h"
 #include "cli/progress.h"
 #include "reports/campaign/sweep.h"
 #include "reports/campaign/sweep_lag.h"
@@ -50,7 +51,6 @@ public:
             throw UsageError(fmt::format("--from: '{}' is too large to leave room for {}",
                                          seeds_.first, reports::counted(seeds_.count, "seed")));
         check_totals();
-        if (options_.folder) try_folder(*options_.folder);
         say_what_is_to_do();
         reports::Swept swept{.grid = grid_,
                              .seeds = seeds_,
@@ -159,12 +159,12 @@ private:
         }
         if (!options_.folder) return;
         const std::filesystem::path folder(*options_.folder);
-        write_file(folder / "sweep.csv", sweep_csv(swept));
-        write_file(folder / "sweep.json", sweep_document(swept));
-        write_file(folder / "sweep.svg", sweep_picture(swept));
+        write_output(folder / "sweep.csv", sweep_csv(swept));
+        write_output(folder / "sweep.json", sweep_document(swept));
+        write_output(folder / "sweep.svg", sweep_picture(swept));
         const reports::LagPlot plot = lag_plot(swept);
-        write_file(folder / "lag.csv", lag_csv(swept));
-        write_file(folder / "lag.svg", lag_picture(swept, plot));
+        write_output(folder / "lag.csv", lag_csv(swept));
+        write_output(folder / "lag.svg", lag_picture(swept, plot));
         if (options_.form != Form::text) return;
         offer(folder / "sweep.svg");
         if (plot.is_worth_showing()) offer(folder / "lag.svg");

@@ -12,6 +12,8 @@
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/interruption.h"
+#include "cli/output_folder.h"
+#include "cli/shard_sources.h"
 #include "cli/test_checkpoint.h"
 #include "cli/test_display.h"
 #include "cli/test_shard.h"
@@ -196,6 +198,8 @@ private:
     /// Writes the files, and then prints the summary. The files come first, because after SIGHUP
     /// the terminal may be gone.
     ExitCode write_campaign(const tester::CampaignResult& campaign) {
+        streams_.has_violation =
+            std::ranges::any_of(campaign.findings, &tester::Finding::is_confirmed);
         Writing writing;
         keep_files(campaign, writing);
         // If no report page could be written, print all details to the terminal.
@@ -204,8 +208,7 @@ private:
                            ? reports::worker_document(campaign, words_, options_.command, findings_)
                            : reports::summary(campaign, words_, findings_, streams_.look));
         writing.finish();
-        if (std::ranges::any_of(campaign.findings, &tester::Finding::is_confirmed))
-            return ExitCode::not_as_expected;
+        if (streams_.has_violation) return ExitCode::not_as_expected;
         return words_.passes ? ExitCode::as_expected : ExitCode::inconclusive;
     }
 
@@ -253,6 +256,11 @@ private:
     /// nothing if no single fault was tried.
     void write_accepted(const tester::CampaignResult& campaign) {
         if (std::filesystem::exists(*options_.accepted) || campaign.tried.empty()) return;
+        if (result_.is_interrupted || Interruption::has_come()) {
+            words_.notes.push_back(*options_.accepted +
+                                   " is not written, because the run was interrupted");
+            return;
+        }
         const tester::KnownBreaches all =
             accepting_everything(campaign, result_.setup.is_application());
         write_file(std::filesystem::absolute(*options_.accepted),
@@ -331,7 +339,7 @@ ExitCode test(const TestOptions& options, Streams& streams) {
         return ExitCode::as_expected;
     }
     const Interruption interruption(Interruption::Hangup::handled);
-    if (options.shard) begin_test_shard(options);
+    if (options.shard) write_shard_sources(options);
     const WorkerFiles files(options);
     TestCheckpoint checkpoint(options, files, without_passwords(streams.typed, options.setup));
     TestDisplay display(options, streams, [&](const auto& so_far) { checkpoint.save(so_far); });
@@ -343,7 +351,7 @@ ExitCode test(const TestOptions& options, Streams& streams) {
                                  "variable {0}{1}",
                                  name, options.replayed ? ", or add the test's worker file" : ""));
     const tester::Topology topology = topology_of(options);
-    if (!options.replayed) checkpoint.begin();
+    if (!options.replayed) remove_earlier_findings(files.folder());
     std::optional<tester::Result> result;
     try {
         result = tester::run(options, topology, display);

@@ -2,8 +2,9 @@
 
 #include <utility>
 
-#include "cli/earlier_reports.h"
 #include "cli/files.h"
+#include "cli/output_folder.h"
+#include "cli/own_files.h"
 #include "cli/test_shard.h"
 #include "reports/tester/operation_words.h"
 #include "reports/tester/summary.h"
@@ -21,12 +22,6 @@ TestCheckpoint::TestCheckpoint(const TestOptions& options, const WorkerFiles& fi
                    .setup = options.setup,
                    .folder = fs::path(files.folder()) / checkpoint_folder,
                    .worker_file = options.worker_file} {}
-
-void TestCheckpoint::begin() {
-    // Replace the index page first, because the old one links to the files that are removed next.
-    give_up(std::string(tester::not_ended));
-    remove_earlier_reports(files_.folder());
-}
 
 void TestCheckpoint::give_up(const std::string& reason) {
     last_.summary.stopped = reason;
@@ -98,7 +93,7 @@ void TestCheckpoint::remove() const {
     std::error_code ignored;
     for (const auto& [key, told] : saved_) {
         remove_finding_pages(fs::path(told.page).parent_path());
-        fs::remove(told.case_file, ignored);
+        remove_output(told.case_file);
     }
     if (!saved_.empty()) fs::remove(own_files_.folder(), ignored);
 }

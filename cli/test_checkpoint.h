@@ -21,8 +21,6 @@ public:
     /// `typed` is the command line, without passwords.
     TestCheckpoint(const TestOptions& options, const WorkerFiles& files, std::string typed);
 
-    /// Replaces the reports of an earlier run with ones that say "incomplete".
-    void begin();
     /// Writes the reports for the trials so far, and the data for `redeliver review`. Throws
     /// OutputError.
     void save(const tester::Result& so_far);

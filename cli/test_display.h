@@ -93,6 +93,7 @@ public:
     /// Prints the first confirmed finding at once, so that the user can read it while the remaining
     /// trials run.
     void on_confirmed(const tester::Finding& finding, double seconds) override {
+        streams_.has_violation = true;
         if (options_.is_json || std::exchange(has_first_, true)) return;
         output_secrets().learn_from(finding.record);
         const std::uint32_t message = finding.breach.message;

@@ -11,6 +11,7 @@
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/shard.h"
+#include "cli/shard_sources.h"
 #include "cli/test_shard.h"
 #include "cli/worker_findings.h"
 #include "reports/tester/shard_file.h"
@@ -93,9 +94,10 @@ std::vector<FoundShard> read_all_shards(const std::vector<fs::path>& files) {
             missing.push_back(index);
     }
     if (!missing.empty())
-        throw UsageError(fmt::format(
-            "missing shards: {}; run the same `redeliver test` command with --shard I/{} for each",
-            shard_names(missing, count), count));
+        throw UsageError(
+            fmt::format("missing shards: {}; run the same `redeliver test` command with --shard "
+                        "I/{} for each, and let it finish",
+                        shard_names(missing, count), count));
     return shards;
 }
 
@@ -146,18 +148,19 @@ ExitCode merge_tests(const std::vector<fs::path>& files, const MergeOptions& opt
     const std::vector<FoundShard> shards = read_all_shards(files);
     TestOptions test_options = {.command = shards.front().command};
     if (options.folder) test_options.folder = *options.folder;
-    if (test_options.folder.empty()) throw UsageError("--out: found '', expected a folder");
-    if (std::error_code error; fs::exists(fs::path(test_options.folder) / shard_file_name, error))
-        throw UsageError(fmt::format("--out: {} is the folder of a shard; choose another one",
-                                     test_options.folder));
     remark(fmt::format("merging {} of `{}`", reports::counted(shards.size(), "shard"),
                        shards.front().typed));
+    std::vector<fs::path> folders;
+    folders.reserve(shards.size());
+    for (const FoundShard& shard : shards) folders.push_back(shard.path.parent_path());
+    check_shard_sources(folders, streams);
 
     std::vector<tester::ShardResult> results;
     results.reserve(shards.size());
     for (const FoundShard& shard : shards) results.push_back(shard.result);
     const tester::MergedShards merged = merge_shards(results);
     const tester::CampaignResult& campaign = merged.campaign;
+    streams.has_violation = std::ranges::any_of(campaign.findings, &tester::Finding::is_confirmed);
     reports::CampaignWords words{merged.summary, merged_facts(shards)};
 
     const WorkerFiles out(test_options);
@@ -187,9 +190,7 @@ ExitCode merge_tests(const std::vector<fs::path>& files, const MergeOptions& opt
                                shard.failure));
             code = ExitCode::usage;
         }
-    return std::ranges::any_of(campaign.findings, &tester::Finding::is_confirmed)
-               ? ExitCode::not_as_expected
-               : code;
+    return streams.has_violation ? ExitCode::not_as_expected : code;
 }
 
 }  // namespace redeliver::cli

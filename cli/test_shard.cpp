@@ -8,7 +8,9 @@
 
 #include "cli/files.h"
 #include "cli/output_secrets.h"
+#include "cli/own_files.h"
 #include "cli/shard.h"
+#include "cli/shard_sources.h"
 #include "reports/tester/shard_file.h"
 #include "reports/text/words.h"
 #include "tester/topology/option_table.h"
@@ -67,13 +69,8 @@ std::string results_folder(const TestOptions& options) {
     return (std::filesystem::path(options.folder) / name).lexically_normal().string();
 }
 
-void begin_test_shard(const TestOptions& options) {
-    const std::filesystem::path folder = results_folder(options);
-    try_folder(folder);
-    std::error_code error;
-    std::filesystem::remove(folder / shard_file_name, error);
-    if (error)
-        throw OutputError("cannot remove " + (folder / shard_file_name).string(), error.value());
+bool is_folder_of_shard(const std::filesystem::path& folder) {
+    return is_own_file(folder / shard_sources_name) || is_own_file(folder / shard_file_name);
 }
 
 void write_test_shard(const TestOptions& options, const reports::WorkerRun& run,
@@ -97,8 +94,8 @@ void write_test_shard(const TestOptions& options, const reports::WorkerRun& run,
     const auto mask = [](std::string_view text) { return output_secrets().masked(text); };
     const std::string texts = mask(write_shard_texts(shard));
     shard.files[std::string(shard_texts_name)] = reports::shard_checksum(texts);
-    write_file(folder / shard_texts_name, texts);
-    write_file(folder / shard_file_name, write_shard_file(shard, mask));
+    write_output(folder / shard_texts_name, texts);
+    write_output(folder / shard_file_name, write_shard_file(shard, mask));
 }
 
 void write_survey_file(const TestOptions& options, const tester::FlowSurvey& survey,
@@ -110,8 +107,8 @@ void write_survey_file(const TestOptions& options, const tester::FlowSurvey& sur
         stored.options["the build"] = journal_build();
         stored.accepted = options.known.text();
     }
-    write_file(std::filesystem::absolute(results_folder(options)) / tester::survey_file_name,
-               write_survey(stored));
+    write_output(std::filesystem::absolute(results_folder(options)) / tester::survey_file_name,
+                 write_survey(stored));
 }
 
 void mark_as_shard(const TestOptions& options, reports::CampaignWords& words) {

@@ -17,9 +17,8 @@ inline constexpr std::string_view shard_texts_name = "texts.json";
 /// use the same --out.
 std::string results_folder(const TestOptions& options);
 
-/// Removes the shard's earlier result, which `merge` must not find if this run is killed. Throws
-/// OutputError if no new one can be written.
-void begin_test_shard(const TestOptions& options);
+bool is_folder_of_shard(const std::filesystem::path& folder);
+
 /// Writes the files for `merge`. Throws OutputError.
 void write_test_shard(const TestOptions& options, const reports::WorkerRun& run,
                       const std::string& failure);

@@ -5,9 +5,10 @@
 
 #include <fmt/format.h>
 
-#include "cli/earlier_reports.h"
 #include "cli/files.h"
+#include "cli/output_folder.h"
 #include "cli/output_secrets.h"
+#include "cli/own_files.h"
 #include "cli/test_shard.h"
 #include "reports/exports/exports.h"
 #include "reports/tester/worker_trace.h"
@@ -44,15 +45,12 @@ std::vector<std::string> write_logs(const WorkerFiles::Logs& logs, const fs::pat
         std::string name = log->worker();
         if (name.find("--publish") != std::string::npos) name = "publish";
         if (name.find("--set-up") != std::string::npos) name = "set-up";
-        const auto [text, is_first] = texts.emplace(name, "");
+        const auto [text, is_first] = texts.emplace(name + ".log", "");
         text->second +=
             (is_first ? "" : "[redeliver starts it again]\n") + masked_program_text(log->text());
     }
     std::vector<std::string> paths;
-    for (const auto& [name, text] : texts) {
-        paths.push_back((folder / (name + ".log")).string());
-        write_file(fs::absolute(paths.back()), text);
-    }
+    for (const auto& [name, path] : write_attachments(folder, texts)) paths.push_back(path);
     return paths;
 }
 
@@ -65,16 +63,15 @@ void write_evidence_file(tester::StoredRun run, const std::string& typed, const 
     for (std::optional<std::string>* const file : {&run.accept_file, &run.ignore_file})
         if (file->has_value())
             *file = fs::proximate(fs::absolute(file->value()), fs::absolute(folder)).string();
-    write_file(fs::absolute(folder) / tester::evidence_file_name,
-               write_evidence(run, output_secrets()));
+    write_output(fs::absolute(folder) / tester::evidence_file_name,
+                 write_evidence(run, output_secrets()));
 }
 
 WorkerFiles::WorkerFiles(const TestOptions& options, Use use)
     : options_(options), use_(use), folder_(results_folder(options)) {}
 
 /// Returns a subfolder for `name`. A folder left by an earlier run is reused. A folder modified
-/// since this run began belongs to a concurrent run or to another finding, so the name gets a
-/// number, as in `name.2`.
+/// since this run began belongs to another finding, so the name gets a number, as in `name.2`.
 fs::path WorkerFiles::claim_folder(const std::string& name) const {
     for (int number = 1;; ++number) {
         const fs::path folder =
@@ -83,10 +80,12 @@ fs::path WorkerFiles::claim_folder(const std::string& name) const {
         std::error_code error;
         if (fs::create_directories(folder, error) || error) return folder;
         if (fs::last_write_time(folder, error) >= began_) continue;
-        for (const auto& entry : fs::directory_iterator(folder, error))
-            if (entry.path().extension() == ".log" ||
-                (name == examples_folder && entry.path().stem().string().starts_with("trial-")))
-                fs::remove(entry.path(), error);
+        if (!are_for_review()) {
+            remove_attachments(folder);
+            for (const auto& entry : fs::directory_iterator(folder, error))
+                if (name == examples_folder && entry.path().stem().string().starts_with("trial-"))
+                    remove_output(entry.path());
+        }
         fs::last_write_time(folder, fs::file_time_type::clock::now(), error);
         return folder;
     }
@@ -116,15 +115,15 @@ reports::FindingReport WorkerFiles::keep(const tester::Finding& finding,
         keep_trial(finding, result, folder.string() + ".json", (folder / "report.html").string());
     told.logs = write_logs(finding.record.logs, folder);
     if (const auto& application = finding.record.application) {
-        const fs::path copies = folder / "changed-files";
-        std::error_code ignored;
-        // The stored trials do not contain the changed files, so `redeliver review` keeps the
+        // The stored trials do not contain the changed files, so `redeliver review` links to the
         // copies that the original run made.
-        if (!are_for_review()) fs::remove_all(copies, ignored);
+        std::map<std::string, std::string> copies;
         for (const auto& [path, bytes] : application->files)
-            write_file(fs::absolute(copies) += output_secrets().masked(path),
-                       masked_program_text(bytes));
-        if (fs::exists(copies, ignored)) told.files = copies;
+            copies[std::string(changed_files_folder) + output_secrets().masked(path)] =
+                masked_program_text(bytes);
+        write_attachments(folder, copies);
+        if (std::error_code ignored; fs::exists(folder / changed_files_folder, ignored))
+            told.files = folder / changed_files_folder;
     }
     return told;
 }
@@ -146,19 +145,19 @@ reports::FindingReport WorkerFiles::copy(const ShardFinding& finding) const {
     const fs::path folder = claim_folder(reports::file_name(*from.finding, from.key));
     reports::FindingReport told =
         copy_trial(finding, folder.string() + ".json", folder / "report.html");
-    // Ignore errors from here on. The verdict does not need logs or changed files, and a CI upload
-    // may leave out logs and hidden files.
-    std::error_code error;
+    // Skip missing files. The verdict does not need logs or changed files, and a CI upload may
+    // leave out logs and hidden files.
     told.logs.clear();
     for (const std::string& log : from.logs)
-        if (const fs::path to = folder / fs::path(log).filename(); fs::copy_file(log, to, error))
-            told.logs.push_back(to);
-    const fs::path copies = folder / "changed-files";
-    fs::remove_all(copies, error);
-    if (from.files.empty()) return told;
-    fs::copy(from.files, copies, fs::copy_options::recursive | fs::copy_options::skip_symlinks,
-             error);
-    told.files = error ? "" : copies.string();
+        if (const auto copy = copy_attachment(log, folder, fs::path(log).filename()))
+            told.logs.push_back(*copy);
+    told.files.clear();
+    std::error_code error;
+    for (fs::recursive_directory_iterator each(from.files, error), end; !error && each != end;
+         each.increment(error))
+        if (copy_attachment(*each, folder,
+                            changed_files_folder / each->path().lexically_relative(from.files)))
+            told.files = folder / changed_files_folder;
     return told;
 }
 
@@ -180,7 +179,7 @@ reports::FindingReport WorkerFiles::copy_trial(const ShardFinding& finding, std:
     told.case_file = std::move(case_file);
     told.page = std::move(page);
     told.replay = replay_line(told.case_file);
-    write_file(fs::absolute(told.case_file), read_file(finding.told.case_file));
+    write_output(fs::absolute(told.case_file), read_file(finding.told.case_file));
     // The page has its replay command twice: as markup, and in the JSON of its trace.
     const std::string former = replay_line(finding.former_case);
     const auto as_json = [](const std::string& line) {
@@ -192,7 +191,7 @@ reports::FindingReport WorkerFiles::copy_trial(const ShardFinding& finding, std:
     std::string html = read_file(finding.told.page);
     html = tester::replaced(html, as_json(former), as_json(told.replay));
     html = tester::replaced(html, as_markup(former), as_markup(told.replay));
-    write_file(fs::absolute(told.page), html);
+    write_output(fs::absolute(told.page), html);
     return told;
 }
 
@@ -211,10 +210,10 @@ std::string WorkerFiles::replay_line(const std::string& case_file) const {
 
 std::string WorkerFiles::keep_reports(const reports::WorkerRun& run) const {
     const fs::path folder = fs::absolute(folder_);
-    write_file(folder / "report.html", worker_index(run));
-    write_file(folder / "junit.xml", worker_junit(run));
-    write_file(folder / "summary.md", worker_summary(run));
-    write_file(folder / "annotations.txt", worker_annotations(run));
+    write_output(folder / "report.html", worker_index(run));
+    write_output(folder / "junit.xml", worker_junit(run));
+    write_output(folder / "summary.md", worker_summary(run));
+    write_output(folder / "annotations.txt", worker_annotations(run));
     return (fs::path(folder_) / "report.html").lexically_normal().string();
 }
 
@@ -231,11 +230,11 @@ reports::FindingReport WorkerFiles::keep_trial(const tester::Finding& finding,
         told.other_keys.push_back(shown_key(result.setup, message));
     told.replay = replay_line(told.case_file);
 
-    write_file(fs::absolute(told.case_file), write_case(case_of(finding, result)));
+    write_output(fs::absolute(told.case_file), write_case(case_of(finding, result)));
     reports::WorkerTrial trial = {result.broker, worker_line(), told.replay, {}};
     for (std::uint32_t message = 1; message <= finding.record.keys.size(); ++message)
         trial.shown_keys.push_back(shown_key(result.setup, message));
-    write_file(fs::absolute(told.page), reports::html(reports::worker_trace(finding, trial)));
+    write_output(fs::absolute(told.page), reports::html(reports::worker_trace(finding, trial)));
     return told;
 }
 

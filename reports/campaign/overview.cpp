@@ -140,7 +140,8 @@ std::string headline_html(const Headline& headline, const std::vector<Part>& par
     return html + fmt::format(
                       "<span><i>build</i> {}</span></p>\n<p class=\"commands\">{}</p>\n"
                       "</section>\n",
-                      markup_text(scenarios::build_text()), command_html(headline.command));
+                      markup_text(scenarios::build_text()),
+                      headline.command.empty() ? "" : command_html(headline.command));
 }
 
 std::string findings_html(std::string_view name, std::optional<Outcome> outcome,

@@ -87,12 +87,20 @@ Json story_json(const StoryReport& report) {
     return story;
 }
 
+std::string document_of(const std::vector<StoryReport>& stories, const RunTotals& totals) {
+    const bool as_expected =
+        !totals.is_unfinished && std::ranges::all_of(stories, [](const StoryReport& story) {
+            return story.result.as_expected();
+        });
+    return json_text({{"as_expected", as_expected}, {"stories", json_list(stories, story_json)}});
+}
+
 }  // namespace
 
 std::string run_document(const std::vector<StoryReport>& stories) {
-    const bool as_expected = std::ranges::all_of(
-        stories, [](const StoryReport& story) { return story.result.as_expected(); });
-    return json_text({{"as_expected", as_expected}, {"stories", json_list(stories, story_json)}});
+    return document_of(stories, {});
 }
+
+std::string suite_document(const Suite& suite) { return document_of(suite.stories, suite.totals); }
 
 }  // namespace redeliver::reports

@@ -149,6 +149,9 @@ std::string totals_outcome(const RunTotals& totals, const Look& look) {
         if (totals.unproven > 0)
             outcome += (outcome.empty() ? "" : ", ") +
                        painted(Tone::uncertain, fmt::format("{} UNPROVEN", totals.unproven), look);
+        if (totals.is_unfinished)
+            outcome +=
+                (outcome.empty() ? "" : ", ") + painted(Tone::uncertain, "not finished", look);
     }
     return outcome;
 }
@@ -158,6 +161,8 @@ std::string totals_sentence(const RunTotals& totals) {
         return totals.stories == 1
                    ? "The story gave its expected result"
                    : fmt::format("All {} stories gave their expected results", totals.stories);
+    if (totals.is_unfinished && totals.wrong == 0)
+        return "Nothing has failed so far, but the run has not finished";
     const std::string all = fmt::format(" of {}", counted(totals.stories, "story", "stories"));
     if (totals.wrong == 0)
         return fmt::format("Nothing failed, but {}{} could not be fully tested", totals.unproven,

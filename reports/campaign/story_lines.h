@@ -55,12 +55,14 @@ struct RunTotals {
     std::uint64_t unproven = 0;  ///< Stories in which something was merely not shown.
     std::uint64_t fingerprint = 0;
     double seconds = 0;
+    /// The run was interrupted or is still going on, so it cannot be as expected.
+    bool is_unfinished = false;
 
     void add(const scenarios::StoryResult& result);
-    bool as_expected() const { return wrong == 0 && unproven == 0; }
+    bool as_expected() const { return wrong == 0 && unproven == 0 && !is_unfinished; }
 };
 
-/// `all as expected`, or `1 FAIL, 2 UNPROVEN`.
+/// `all as expected`, or `1 FAIL, 2 UNPROVEN, not finished`.
 std::string totals_outcome(const RunTotals& totals, const Look& look);
 
 /// `All 43 stories gave their expected results`, or how many did not.

@@ -52,5 +52,7 @@ std::string suite_annotations(const Suite& suite);
 
 /// `run --json`; docs/schemas/run-report.schema.json describes it.
 std::string run_document(const std::vector<StoryReport>& stories);
+/// Like run_document(), but an unfinished run is not `as_expected`, even if each story is so far.
+std::string suite_document(const Suite& suite);
 
 }  // namespace redeliver::reports

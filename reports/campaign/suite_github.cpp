@@ -145,6 +145,8 @@ std::string suite_annotations(const Suite& suite) {
     for (const StoryReport* const story : unexpected(suite))
         (story->result.is_wrong() ? wrong : unproven).push_back(story);
     const std::string text = annotations_of("error", wrong) + annotations_of("warning", unproven);
+    if (suite.totals.is_unfinished)
+        return text + workflow_command("warning", "redeliver", {totals_text(suite)});
     if (!text.empty()) return text;
     return workflow_command("notice", "redeliver", {totals_text(suite)});
 }

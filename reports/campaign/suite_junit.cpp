@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "reports/campaign/suite.h"
+#include "reports/campaign/unfinished.h"
 #include "reports/exports/junit_xml.h"
 #include "reports/text/words.h"
 #include "scenarios/build_info.h"
@@ -99,6 +100,9 @@ std::string suite_junit(const Suite& suite) {
     std::vector<JunitSuite> suites;
     for (const StoryReport& story : suite.stories) suites.push_back(suite_of(story));
     if (suite.bugs != nullptr) suites.push_back(suite_of(*suite.bugs));
+    // Every suite gets the error, because some CI systems show each suite by itself.
+    if (suite.totals.is_unfinished)
+        for (JunitSuite& each : suites) each.cases.push_back(unfinished_suite("run").cases.front());
     return junit_xml(suites);
 }
 

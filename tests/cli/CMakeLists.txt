@@ -12,12 +12,14 @@ add_layer_tests(cli
         compose_draft_test.cpp
         sandbox_test.cpp
         serve_test.cpp
+        worker_folder_test.cpp
         workers_test.cpp
     SIMULATOR
         claims_test.cpp
         explanations_test.cpp
         key_order_test.cpp
         numbers_test.cpp
+        output_folder_test.cpp
         output_test.cpp
         own_check_test.cpp
         own_explanation_test.cpp
@@ -26,7 +28,6 @@ add_layer_tests(cli
         own_sweep_test.cpp
         pipeline_state_test.cpp
         pipeline_steps_test.cpp
-        stale_reports_test.cpp
         suite_folders_test.cpp
         sweep_test.cpp
         system_verdicts_test.cpp

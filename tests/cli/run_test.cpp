@@ -409,7 +409,7 @@ TEST_P(Interrupted, TellsAndWritesWhatThereIsSoFar) {
                      .signal = GetParam(),
                      .signal_after = "\nshort "});
     EXPECT_EQ(finished.exit_code, 128 + GetParam());
-    EXPECT_THAT(finished.out, HasSubstr(" trials, all as expected in "));
+    EXPECT_THAT(finished.out, HasSubstr(" trials, not finished in "));
     EXPECT_THAT(finished.err, AllOf(HasSubstr("1,000,000,002 trials will take about "),
                                     HasSubstr("redeliver: interrupted after ")));
     const Json report = Json::parse(text_of(folder.path() / "found" / "report.json"));

@@ -16,7 +16,7 @@ BROKEN = ("ack-after-work", "--set", "worker.acknowledge=before_work", "--explai
 
 
 def without_times(text):
-    return re.sub(r"in [\d.]+ s|redeliver: merging 3 shards of .*\n", "", text)
+    return re.sub(r"in [\d.]+ s|redeliver: (merging 3 shards of|shard ./3 started) .*\n", "", text)
 
 
 class Campaigns(ProgramTest):
