@@ -31,7 +31,7 @@ fi
 # A shard uses all cores of its host, so each host runs one at a time.
 if ! seq "$shards" | parallel --jobs 1 --retries 3 "${remote[@]}" \
     "redeliver $(printf '%q ' "$@") --shard {}/$shards --out shards"; then
-    # Do not merge: the folder may hold the finished journals of an earlier command.
+    # Do not merge: a shard that never started may have left the journal of an earlier command.
     echo "$0: some shards failed; fix the cause, and run the same command again" >&2
     exit 70
 fi
