@@ -108,7 +108,9 @@ bool is_own_annotations(std::string_view text) {
 }
 
 bool is_own_table(std::string_view text) {
-    return has_any(text.substr(0, text.find('\n')),
+    std::string heading(text.substr(0, text.find('\n')));
+    std::erase(heading, '"');
+    return has_any(heading,
                    {"seeds,messages,", "time_s,lag", "run,intention,session,content,status,"});
 }
 

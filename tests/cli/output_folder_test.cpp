@@ -17,6 +17,7 @@ namespace redeliver::cli {
 namespace output_folder_test {
 
 using testing::AllOf;
+using testing::AnyOf;
 using testing::Contains;
 using testing::ContainsRegex;
 using testing::ElementsAre;
@@ -50,8 +51,7 @@ protected:
         EXPECT_THAT(text(folder + "/junit.xml"), HasSubstr("<error type=\"not finished\""));
         EXPECT_THAT(text(folder + "/junit.xml"), Not(HasSubstr("failures=\"0\" errors=\"0\"")));
         for (const char* const name : {"/report.html", "/summary.md", "/annotations.txt"})
-            if (exists(path(folder + name)))
-                EXPECT_THAT(text(folder + name), HasSubstr("not finished")) << name;
+            EXPECT_THAT(text(folder + name), AnyOf(IsEmpty(), HasSubstr("not finished"))) << name;
         EXPECT_THAT(text(folder + "/report.json"), Not(HasSubstr("{\n  \"as_expected\": true")));
     }
 
@@ -166,7 +166,7 @@ TEST_F(OutputFolders, StayAsTheyAreIfTheCommandWouldNotReplaceTheirReports) {
 TEST_F(OutputFolders, AreNotCreatedByAMistakeThatNamesNone) {
     const auto before = files();
     for (const char* const line :
-         {"test bad.json", "run --out --seeds 5", "merge none --out found"})
+         {"test bad.json", "run --out --seeds --no-such-option", "merge none --out found"})
         EXPECT_EQ(command(line).exit_code, 64) << line;
     EXPECT_EQ(files(), before);
 }
@@ -228,7 +228,7 @@ TEST_F(OutputFolders, HaveOnlyFilesThatAreRecognisedAsOurs) {
     }
     for (const std::string& name : files_in("all"))
         // A repaired story is for the user to edit.
-        if (!name.contains("repaired")) EXPECT_TRUE(is_own_file(path("all/" + name))) << name;
+        EXPECT_TRUE(name.contains("repaired") || is_own_file(path("all/" + name))) << name;
 }
 
 TEST_F(OutputFolders, FollowTheUmask) {

@@ -1,9 +1,11 @@
 // Preloaded into redeliver by test_own_failures.py, to stand for a bug at any point of a run.
 //
-// FAILING_CALL is `ppoll` or `rename`. The calls from number FAILING_FROM to FAILING_TO throw.
+// FAILING_CALL is `ppoll`, or `open` with O_EXCL, which starts each output file. The calls from
+// number FAILING_FROM to FAILING_TO throw.
 // At exit, the number of calls is written to the file FAILING_COUNT.
 
 #include <dlfcn.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <unistd.h>
 
@@ -61,7 +63,7 @@ Calls calls;
 
 int failing_ppoll(const pollfd* sockets, nfds_t count, const timespec* timeout,
                   const sigset_t* mask) asm("ppoll");
-int failing_rename(const char* from, const char* to) asm("rename");
+int failing_open(const char* path, int flags, mode_t mode) asm("open");
 
 int failing_ppoll(const pollfd* sockets, nfds_t count, const timespec* timeout,
                   const sigset_t* mask) {
@@ -69,7 +71,7 @@ int failing_ppoll(const pollfd* sockets, nfds_t count, const timespec* timeout,
     return next<decltype(failing_ppoll)>("ppoll")(sockets, count, timeout, mask);
 }
 
-int failing_rename(const char* from, const char* to) {
-    calls.count("rename");
-    return next<decltype(failing_rename)>("rename")(from, to);
+int failing_open(const char* path, int flags, mode_t mode) {
+    if ((flags & O_EXCL) != 0) calls.count("open");
+    return next<decltype(failing_open)>("open")(path, flags, mode);
 }

@@ -139,7 +139,7 @@ class Errors(WithPlantedBug):
         self.assertIn(1, self.check_lasting_error(WRONG_FLOW, 1, 6))
 
     def test_lasting_error_in_the_reports(self):
-        self.check_lasting_error(WRONG_WORKER, 1, 6, "rename")
+        self.check_lasting_error(WRONG_WORKER, 1, 6, "open")
 
 
 class Kills(WithSavedFindings):
