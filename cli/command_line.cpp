@@ -18,6 +18,7 @@
 #include "cli/interruption.h"
 #include "cli/output.h"
 #include "cli/output_folder.h"
+#include "cli/output_secrets.h"
 #include "cli/shell_files.h"
 #include "cli/terminal.h"
 #include "cli/test_merge.h"
@@ -28,6 +29,7 @@
 #include "scenarios/json/printable.h"
 #include "sim/ensure.h"
 #include "tester/flows/sender.h"
+#include "tester/topology/given_secrets.h"
 
 namespace redeliver::cli {
 
@@ -248,6 +250,9 @@ int run_command_line(int argc, const char* const* argv) {
                     .err_look = look_in(err_surroundings),
                     .err_is_terminal = err_surroundings.is_terminal,
                     .typed = typed(argc, argv)};
+    // An error message may quote any of the arguments.
+    if (argc > 1 && std::string_view(argv[1]) == "test")
+        output_secrets() = tester::given_secrets({.command = {argv + 2, argv + argc}});
     FolderClaim claim;
     std::string complaint;
     const ExitCode code = attempt(argc, argv, streams, claim, complaint);

@@ -87,10 +87,6 @@ void TestArguments::take_command(std::vector<std::string>& words) {
 TestOptions TestArguments::options() const try {
     if (slots_.at("--schema").is_given) return {.prints_schema = true};
     TestOptions options;
-    // An error message may quote any of the arguments.
-    output_secrets() = tester::given_secrets({.command = worker_});
-    for (const auto& [flag, values] : typed())
-        for (const std::string& value : values) output_secrets().add_command(value);
     if (!files_.empty()) {
         // Reports print fault names with spaces, so users may type `--only killed before`. The
         // second word is then parsed as a file. Suggest the spelling with hyphens.
