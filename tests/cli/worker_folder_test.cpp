@@ -1,9 +1,12 @@
 // The output folders of `test`, `merge` and `review` can be trusted.
 
 #include <gmock/gmock.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include <csignal>
 #include <filesystem>
+#include <thread>
 
 #include "cli/files.h"
 #include "cli/own_files.h"
@@ -71,13 +74,24 @@ TEST_F(WorkerFolders, ThatCannotHoldAFindingStillGiveExitCode1) {
     EXPECT_THAT(finished.err, HasSubstr("cannot write"));
 }
 
-TEST_F(WorkerFolders, AreLockedWhileTheTestRuns) {
-    // The worker itself is the second command, so the first one is certain to be alive.
-    const std::string program = (house::build_folder() / "redeliver").string();
-    const Finished finished =
-        run_program({.arguments = {"test", "--", program, "run", "tiny", "--out", "out"},
-                     .folder = folder.path()});
-    EXPECT_THAT(finished.err, HasSubstr("another redeliver command is writing to out"));
+TEST_F(WorkerFolders, AreRefusedUntilTheCommandInThemIsKilled) {
+    const fs::path program = house::build_folder() / "redeliver";
+    const fs::path out = folder.path() / "out";
+    const ::pid_t first = ::fork();
+    ASSERT_GE(first, 0);
+    if (first == 0) {
+        ::execl(program.c_str(), "redeliver", "run", "standard", "--seeds", "100000", "--jobs", "1",
+                "--quiet", "--out", out.c_str(), nullptr);
+        ::_exit(127);
+    }
+    for (int i = 0; i < 1000 && !fs::exists(out / "junit.xml"); ++i)
+        std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    const Finished refused = quick_test("none");
+    ::kill(first, SIGKILL);
+    ::waitpid(first, nullptr, 0);
+    EXPECT_EQ(refused.exit_code, 64);
+    EXPECT_THAT(refused.err, HasSubstr("another redeliver command is writing to out"));
+    EXPECT_EQ(quick_test("none").exit_code, 0);
 }
 
 TEST_F(WorkerFolders, GetNoAcceptFileFromAnInterruptedTest) {
