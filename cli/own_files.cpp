@@ -13,6 +13,7 @@
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/journal_file.h"
+#include "cli/output_secrets.h"
 #include "reports/campaign/unfinished.h"
 
 namespace redeliver::cli {
@@ -175,6 +176,11 @@ std::string bytes_of(const fs::path& file) {
     return std::move(text).str();
 }
 
+/// Returns the bytes that write_file() stores for `text`.
+std::string as_written(const fs::path& name, std::string_view text) {
+    return name.extension() == ".gz" ? std::string(text) : output_secrets().masked(text);
+}
+
 std::string attachment_line(const fs::path& name, std::string_view text) {
     return fmt::format("{:08x}\n", checksum_of(text, checksum_of(name.native(), 0)));
 }
@@ -253,8 +259,9 @@ std::map<std::string, fs::path> write_attachments(const fs::path& folder,
                 name.replace_extension(fmt::format(".{}{}", number, name.extension().string()));
             if (std::error_code ignored; !exists(symlink_status(folder / name, ignored))) {
                 if (!to_write.emplace(folder / name, text).second) continue;
-                list += attachment_line(name, text);
-            } else if (!is_file_and_no_link(folder / name) || bytes_of(folder / name) != text) {
+                list += attachment_line(name, as_written(name, text));
+            } else if (!is_file_and_no_link(folder / name) ||
+                       bytes_of(folder / name) != as_written(name, text)) {
                 continue;
             }
             paths[wanted] = folder / name;
