@@ -8,7 +8,9 @@
 
 #include "cli/files.h"
 #include "scenarios/json/parse.h"
+#include "tester/compose/assignments.h"
 #include "tester/compose/draft.h"
+#include "tester/topology/application.h"
 #include "tester/topology/worker_file.h"
 
 namespace redeliver::cli {
@@ -44,24 +46,25 @@ scenarios::json::Value typed_members(TestOptions options) {
 
 void add_compose_draft(const std::vector<std::string>& files, const compose::Path& first_dot_env,
                        InitWorkerOptions& options) {
-    // The usual patterns of .gitignore and .dockerignore, `.env*` and `*.env`, both fit this name.
+    const compose::Project project = compose::read_project(files, shell_variables(), first_dot_env);
+    TestOptions typed = options.test;
+    read_env_file(typed, read_file);
+    compose::SavedValues values(project.copies, typed.variables);
+    save_assignments(typed, values);
+    const scenarios::json::Value members = typed_members(typed);
+    // The name of the env file depends on its text, which the first draft gives.
     options.variables_file =
-        ".env.redeliver/" + compose::Path(options.file).stem().string() + ".env";
-    const compose::Draft draft =
-        draft_of(compose::read_project(files, shell_variables(), first_dot_env),
-                 typed_members(options.test), options.variables_file);
+        variables_file_for(options.file, draft_of(project, members, values, {}).variables);
+    const compose::Draft draft = draft_of(project, members, values, options.variables_file);
     TestOptions drafted = tester::read_worker_file(draft.text, options.file);
     check_for_file(drafted, [&](const std::string& file) {
-        return file == options.variables_file ? draft.variables : read_file(file);
+        return file == options.variables_file && !draft.variables.empty() ? draft.variables
+                                                                          : read_file(file);
     });
     options.variables = draft.variables;
     options.draft = draft.text;
     options.notes = {fmt::format("drafted     from {}; read each CHECK comment before you run it",
                                  fmt::join(files, " and "))};
-    if (!draft.variables.empty())
-        options.notes.push_back(
-            fmt::format("copied      the values of your env files to {}, which git ignores",
-                        options.variables_file));
     if (!draft.lacking.empty())
         options.notes.push_back(fmt::format("lacking     {}", fmt::join(draft.lacking, ", ")));
 }

@@ -11,6 +11,7 @@
 #include "scenarios/json/limits.h"
 #include "scenarios/json/printable.h"
 #include "sim/ascii.h"
+#include "tester/compose/assignments.h"
 #include "tester/topology/worker_file.h"
 
 namespace redeliver::cli {
@@ -43,6 +44,19 @@ void tell_written(const std::string& file, const std::string& command, Streams& 
     streams.out.print(fmt::format("written     {0}\n            {1} {0}\n", name, command));
 }
 
+/// Makes the worker file's text from the typed options alone.
+InitWorkerOptions with_saved_variables(InitWorkerOptions options) {
+    tester::compose::SavedValues values({}, options.test.variables);
+    save_assignments(options.test, values);
+    options.variables = values.file_for(worker_file_text(options.test));
+    if (!options.variables.empty()) {
+        options.variables_file = variables_file_for(options.file, options.variables);
+        options.test.setup.env_file = options.variables_file;
+    }
+    options.draft = worker_file_text(options.test);
+    return options;
+}
+
 }  // namespace
 
 ExitCode init(const InitOptions& options, Streams& streams) {
@@ -56,17 +70,33 @@ ExitCode init(const InitOptions& options, Streams& streams) {
     return ExitCode::as_expected;
 }
 
-ExitCode init_worker(const InitWorkerOptions& options, Streams& streams) {
-    refuse_file(options.file);
+std::string variables_file_for(const std::string& worker_file, const std::string& variables) {
+    // The usual patterns of .gitignore and .dockerignore, `.env*` and `*.env`, both fit this name.
+    const std::string stem = ".env.redeliver/" + std::filesystem::path(worker_file).stem().string();
+    std::string file = stem + ".env";
+    // An existing file may have the only copy of another worker file's values.
+    for (int number = 2; tester::compose::is_file(file) && read_file(file) != variables; ++number)
+        file = fmt::format("{}-{}.env", stem, number);
+    return file;
+}
+
+ExitCode init_worker(const InitWorkerOptions& typed, Streams& streams) {
+    refuse_file(typed.file);
+    const InitWorkerOptions options = typed.draft ? typed : with_saved_variables(typed);
+    std::vector<std::string> notes = options.notes;
     if (!options.variables.empty()) {
         const std::filesystem::path file = std::filesystem::absolute(options.variables_file);
         write_file(file.parent_path() / ".gitignore", "*\n");
         write_file(file, options.variables, Readers::owner);
+        notes.push_back(
+            fmt::format("saved       the values of all variables in {}, which git ignores",
+                        options.variables_file));
+        if (const auto& own = typed.test.setup.env_file)
+            notes.push_back(fmt::format(
+                "copied      {} into that file, because a test reads only one env file", *own));
     }
-    write_file(std::filesystem::absolute(options.file),
-               options.draft ? *options.draft : worker_file_text(options.test));
-    for (const std::string& note : options.notes)
-        streams.out.print(scenarios::printable(note) + "\n");
+    write_file(std::filesystem::absolute(options.file), options.draft.value());
+    for (const std::string& note : notes) streams.out.print(scenarios::printable(note) + "\n");
     tell_written(options.file, "redeliver test", streams);
     return ExitCode::as_expected;
 }

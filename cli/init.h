@@ -25,15 +25,19 @@ struct InitWorkerOptions {
     TestOptions test;
     /// The text of the file, if it was drafted from a compose file.
     std::optional<std::string> draft = {};
-    /// The values copied from the compose project's env files, and the file to write them to.
-    /// `variables` is empty if no such file is needed.
+    /// The env file that `draft` refers to, and its text. The text is empty if it needs none.
     std::string variables = {};
     std::string variables_file = {};
     /// Lines to print about the draft.
     std::vector<std::string> notes = {};
 };
 
+/// Where to save the values of a worker file's variables: `.env.redeliver/shop.env` for
+/// `shop.json`. If that file exists with another text than `variables`, the name gets a number.
+std::string variables_file_for(const std::string& worker_file, const std::string& variables);
+
 /// `redeliver init worker`: saves the options of `redeliver test` in a worker file, for use in CI.
+/// The values of variables go to an env file that git ignores.
 ExitCode init_worker(const InitWorkerOptions& options, Streams& streams);
 
 }  // namespace redeliver::cli

@@ -79,6 +79,7 @@ add_folder_library(tester
         checks/known.cpp
         checks/limits.cpp
         compose/addresses.cpp
+        compose/assignments.cpp
         compose/command.cpp
         compose/container.cpp
         compose/databases.cpp
@@ -93,6 +94,7 @@ add_folder_library(tester
         compose/paths.cpp
         compose/project.cpp
         compose/reloaders.cpp
+        compose/saved_values.cpp
         compose/sheet.cpp
         compose/text.cpp
         compose/variables.cpp

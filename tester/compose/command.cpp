@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "tester/compose/assignments.h"
 #include "tester/compose/paths.h"
 #include "tester/compose/reloaders.h"
 
@@ -31,22 +32,47 @@ std::map<std::string, std::optional<Text>> variables_of(const Container& contain
     std::vector<std::string> left_out;
     for (const auto& [name, value] : container.stage.environment) {
         if (name == "PATH" || variables.contains(name)) continue;
-        const bool is_image_path = value.starts_with('/') && !paths.is_mounted(value);
-        if (is_image_path || container.stage.from_arguments.contains(name))
+        if (value.starts_with('/') && !paths.is_mounted(value))
             left_out.push_back(name);
         else
             variables[name] = Text(value);
     }
     if (!left_out.empty())
-        command.checks.push_back(fmt::format(
-            "The Dockerfile also sets {}, from build arguments or to paths in the image.",
-            fmt::join(left_out, ", ")));
+        command.checks.push_back(fmt::format("The Dockerfile also sets {} to paths in the image.",
+                                             fmt::join(left_out, ", ")));
     return variables;
 }
 
-Command environment_with(const Container& container, const Project& project, LocalPaths& paths) {
+/// Translates the paths of the container in a variable. Its checks never show the value.
+Text local_value(const std::string& name, const Text& value, const Container& container,
+                 const Path& folder, Command& command) {
+    LocalPaths paths(container, folder);
+    // `API_PREFIX=/app` is no path, even if the code is in /app.
+    const std::string plain = value.value();
+    const bool is_path =
+        plain.starts_with('/') && !name.contains("PREFIX") && !name.contains("URL");
+    Text local = !is_path ? value : paths.translated(paths.is_mounted(plain) ? Text(plain) : value);
+    if (local.value() != plain)
+        command.checks.push_back(
+            fmt::format("{} has a local path in place of the container's.", name));
+    if (!paths.checks().empty())
+        command.checks.push_back(
+            fmt::format("If {} is a path, it does not exist on this machine.", name));
+    for (const Path& volume : container.volumes)
+        if ((local.value() + "/").contains(volume.string() + "/"))
+            command.checks.push_back(
+                fmt::format("{} names the volume at {}. Replace that with a local folder.", name,
+                            volume.string()));
+    if (plain.starts_with("sqlite:"))
+        command.checks.push_back(fmt::format(R"(Name the file of {} with "sqlite".)", name));
+    return local;
+}
+
+/// For a program that runs in `folder`.
+Command environment_in(const Path& folder, const Container& container, const Project& project,
+                       SavedValues& values) {
     Command command;
-    const auto variables = variables_of(container, paths, command);
+    const auto variables = variables_of(container, LocalPaths(container, folder), command);
     // Unlike the shell, `env` takes names such as `spring.profiles.active`.
     command.text = "env ";
     std::vector<std::string> unset = misleading_variables(container, project);
@@ -56,23 +82,8 @@ Command environment_with(const Container& container, const Project& project, Loc
     for (const auto& [name, value] : variables) {
         // The process inherits that one.
         if (!value || value->escaped() == "${" + name + "}") continue;
-        // `API_PREFIX=/app` is no path, even if the code is in /app.
-        const std::string plain = value->value();
-        const bool is_path = plain.starts_with('/') && name.find("PREFIX") == std::string::npos &&
-                             name.find("URL") == std::string::npos;
-        // A secret may begin with a slash, so a value from a file shows only if it is a path.
-        const Text local =
-            !is_path ? *value : paths.translated(paths.is_mounted(plain) ? Text(plain) : *value);
-        if (local.value() != plain)
-            command.checks.push_back(fmt::format("{} is {} in the container.", name, plain));
-        for (const Path& volume : container.volumes)
-            if ((local.value() + "/").find(volume.string() + "/") != std::string::npos)
-                command.checks.push_back(
-                    fmt::format("{} names the volume at {}. Replace that with a local folder.",
-                                name, volume.string()));
-        if (plain.starts_with("sqlite:"))
-            command.checks.push_back(fmt::format(R"(Name the file of {} with "sqlite".)", name));
-        command.text += fmt::format("{}={} ", Text(name).word(), local.word());
+        const Text local = local_value(name, *value, container, folder, command);
+        command.text += fmt::format("{}={} ", Text(name).word(), values.save(name, local).word());
     }
     return command;
 }
@@ -83,21 +94,19 @@ std::string change_to(const Path& folder) {
 
 }  // namespace
 
-Command environment_of(const Container& container, const Project& project) {
-    LocalPaths paths(container, ".");
-    return environment_with(container, project, paths);
+Command environment_of(const Container& container, const Project& project, SavedValues& values) {
+    return environment_in(".", container, project, values);
 }
 
-std::string context_of(const Container& container, const Project& project) {
+std::string context_of(const Container& container, const Project& project, SavedValues& values) {
     const Path folder = LocalPaths::working_folder(container, project);
-    LocalPaths paths(container, folder);
-    return change_to(folder) + environment_with(container, project, paths).text;
+    return change_to(folder) + environment_in(folder, container, project, values).text;
 }
 
-Command command_of(const Container& container, const Project& project) {
+Command command_of(const Container& container, const Project& project, SavedValues& values) {
     const Path folder = LocalPaths::working_folder(container, project);
     LocalPaths paths(container, folder);
-    Command command = environment_with(container, project, paths);
+    Command command = environment_in(folder, container, project, values);
     command.text.insert(0, change_to(folder));
 
     const std::vector<Text> process = paths.process();
@@ -111,7 +120,7 @@ Command command_of(const Container& container, const Project& project) {
         command.checks.emplace_back("Add its folder and any entry point of its image.");
     for (std::string& check : paths.checks()) command.checks.push_back(std::move(check));
     const Command plain = without_reloaders(process);
-    command.text += plain.text;
+    command.text += save_assignments(plain.text, values);
     command.checks.insert(command.checks.end(), plain.checks.begin(), plain.checks.end());
     command.checks.insert(command.checks.end(), container.checks.begin(), container.checks.end());
     // Every service gets this one, so it must not hide the others.

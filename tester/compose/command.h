@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "tester/compose/project.h"
+#include "tester/compose/saved_values.h"
 
 namespace redeliver::tester::compose {
 
@@ -16,15 +17,15 @@ struct Command {
 /// Stands where only the user knows the command. The shell's error then shows it.
 inline constexpr std::string_view missing_command = "WRITE_THE_COMMAND_HERE";
 
-/// The start of a command, such as `env A=b `, that gives a program in the current folder the
-/// container's variables.
-Command environment_of(const Container& container, const Project& project);
+/// The start of a command, such as `env A="${ENV_A}" `, that gives a program in the current folder
+/// the container's variables.
+Command environment_of(const Container& container, const Project& project, SavedValues& values);
 
-/// The start of a command, such as `cd ./api && env A=b `, that runs a program in the container's
-/// working folder, with its variables.
-std::string context_of(const Container& container, const Project& project);
+/// The start of a command, such as `cd ./api && env A="${ENV_A}" `, that runs a program in the
+/// container's working folder, with its variables.
+std::string context_of(const Container& container, const Project& project, SavedValues& values);
 
-/// Runs the container's process on this machine: `cd ./api && env A=b python3 api.py`.
-Command command_of(const Container& container, const Project& project);
+/// Runs the container's process on this machine: `cd ./api && env A="${ENV_A}" python3 api.py`.
+Command command_of(const Container& container, const Project& project, SavedValues& values);
 
 }  // namespace redeliver::tester::compose

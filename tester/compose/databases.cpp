@@ -21,7 +21,8 @@ std::map<Path, Path> init_files(const Container& container) {
 
 class DatabaseSetUp {
 public:
-    explicit DatabaseSetUp(const Project& project) : project_(project) {}
+    DatabaseSetUp(const Project& project, SavedValues& values)
+        : project_(project), values_(values) {}
 
     std::vector<Command> commands() {
         for (const Container& container : project_.containers) {
@@ -33,11 +34,10 @@ public:
     }
 
 private:
-    static Text setting(const Container& container, const std::vector<std::string>& names,
-                        Text fallback) {
+    Text setting(const Container& container, const std::vector<std::string>& names, Text fallback) {
         for (const std::string& name : names)
             if (const auto text = container.variable(name); text && !text->value().empty())
-                return *text;
+                return values_.save(name, *text);
         return fallback;
     }
 
@@ -92,7 +92,7 @@ private:
             } else if (name.string().ends_with(".sql.gz")) {
                 command.text = fmt::format("gzip -dc {} | {}", path_word(file), client);
             } else if (name.extension() == ".sh") {
-                command = environment_of(container, project_);
+                command = environment_of(container, project_, values_);
                 command.text =
                     fmt::format("({}{}bash {})", command.text, script_variables, path_word(file));
                 command.checks.push_back(
@@ -108,6 +108,7 @@ private:
     }
 
     const Project& project_;
+    SavedValues& values_;
     std::vector<Command> commands_;
     // An empty server has these already.
     std::set<std::string> roles_ = {"postgres", "redeliver"};
@@ -117,8 +118,8 @@ private:
 
 }  // namespace
 
-std::vector<Command> database_set_up(const Project& project) {
-    return DatabaseSetUp(project).commands();
+std::vector<Command> database_set_up(const Project& project, SavedValues& values) {
+    return DatabaseSetUp(project, values).commands();
 }
 
 }  // namespace redeliver::tester::compose

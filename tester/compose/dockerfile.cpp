@@ -227,16 +227,7 @@ private:
             const std::size_t equals = text.find('=');
             if (equals == std::string::npos) continue;
             stage_.environment[text.substr(0, equals)] = text.substr(equals + 1);
-            if (uses_argument(word)) stage_.from_arguments.insert(text.substr(0, equals));
         }
-    }
-
-    bool uses_argument(const Text& word) const {
-        const auto is_used = [&](const std::string& name) {
-            return word.shown().find("${" + name) != std::string::npos;
-        };
-        return std::ranges::any_of(build_.arguments, is_used, &Values::value_type::first) ||
-               std::ranges::any_of(stage_.from_arguments, is_used);
     }
 
     /// Where a source of COPY is on this machine. What an earlier stage has built need not exist.

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -36,8 +35,6 @@ struct Stage {
     std::vector<Text> entrypoint = {};
     std::vector<Text> command = {};
     Values environment = {};
-    /// The variables of ENV that use a build argument of the compose file, which may be secret.
-    std::set<std::string> from_arguments = {};
     Path workdir = "/";
     std::vector<Mount> mounts = {};
     std::vector<std::string> exposed = {};

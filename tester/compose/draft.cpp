@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -35,15 +36,6 @@ bool is_client_job(const Container& container, const Project& project) {
     });
 }
 
-/// In double quotes, as --env-file reads them.
-std::string env_line(const std::string& name, const std::string& value) {
-    static const std::map<char, std::string> escapes = {
-        {'\n', "\\n"}, {'\r', "\\r"}, {'"', "\\\""}, {'\\', "\\\\"}, {'$', "\\$"}};
-    std::string line = name + "=\"";
-    for (const char c : value) line += escapes.contains(c) ? escapes.at(c) : std::string(1, c);
-    return line + "\"\n";
-}
-
 /// If not, the images that we do not know are probably the application's.
 bool builds_a_service(const Project& project) {
     return std::ranges::any_of(
@@ -63,11 +55,12 @@ int migration_rank(const Container& container, const Project& project) {
 
 class Drafter {
 public:
-    Drafter(const Project& project, const scenarios::json::Value& typed)
+    Drafter(const Project& project, const scenarios::json::Value& typed, SavedValues values)
         : project_(project),
           typed_(typed),
+          values_(std::move(values)),
           checks_(project.checks),
-          set_up_(database_set_up(project)) {}
+          set_up_(database_set_up(project, values_)) {}
 
     Draft draft(const Path& env_file) {
         add_typed_lists();
@@ -138,7 +131,7 @@ private:
             entries(server) = {{json_string("empty")}};
         if (server == "mongodb" && container.variable("MONGO_INITDB_ROOT_USERNAME"))
             entries(server).front().checks = {
-                "MongoDB checks passwords. Write out the login in the mongodb:// URL, or set "
+                "MongoDB checks passwords. Put the login into the mongodb:// URL, or set "
                 "REDELIVER_SCRAM_PASSWORD if there is no URL."};
         if (server == "smtp") entries("smtp") = {{"true"}};
         if (server == "sqs")
@@ -185,7 +178,7 @@ private:
         if (typed_services_.contains(container.name))
             return add_hosts(service_addresses(container, container.name, project_), container.name,
                              false);
-        Command command = command_of(container, project_);
+        Command command = command_of(container, project_, values_);
         const std::string reason = reason_to_leave_out(container);
         const bool is_left_out = !reason.empty();
         if (container.runs_once && is_left_out) {
@@ -240,23 +233,14 @@ private:
         }
     }
 
-    /// Returns the text of the file. Its names are not those of any service, which therefore gets
-    /// only what its own command passes on.
+    /// Returns the text of the file.
     std::string add_env_file(const Path& file) {
-        const std::string commands = object_text(members_);
-        std::string text;
-        for (const auto& [name, value] : project_.copies)
-            if (commands.find("${" + name + "}") != std::string::npos)
-                text += env_line(name, value);
-        if (text.empty()) return text;
-        std::vector<Entry>& named = entries("env_file");
-        if (named.empty())
-            named = {{json_string(file),
-                      {"This has copies of the values in your env files. If those change, edit it "
-                       "or draft again."}}};
-        else
-            named.front().checks = {
-                fmt::format("Add the lines of {} to this file.", file.string())};
+        std::string text = values_.file_for(object_text(members_));
+        if (!text.empty())
+            entries("env_file") = {
+                {json_string(file),
+                 {"This file has the values of all variables, and git ignores it. If a value "
+                  "changes, edit it there or draft again."}}};
         return text;
     }
 
@@ -282,7 +266,7 @@ private:
 
     /// A `set_up` that is commented out, and runs a migration after these commands. Without a
     /// service's variables, the migration would fill the database `app`, and not the service's.
-    Entry migration_example(std::vector<std::string> commands) const {
+    Entry migration_example(std::vector<std::string> commands) {
         std::string check =
             commands.empty() ? "Add your migrations, unless a service creates the tables."
                              : "Add your migrations, unless that command or a service creates the "
@@ -292,7 +276,7 @@ private:
             const Container& owner = **std::ranges::max_element(
                 running_, {},
                 [&](const Container* each) { return migration_rank(*each, project_); });
-            command = fmt::format("({}{})", context_of(owner, project_), command);
+            command = fmt::format("({}{})", context_of(owner, project_, values_), command);
             check += fmt::format(" This example has the variables of {}.", owner.name);
         }
         commands.push_back(command);
@@ -343,6 +327,7 @@ private:
 
     const Project& project_;
     const scenarios::json::Value& typed_;
+    SavedValues values_;
     std::vector<std::string> checks_;
     std::vector<Command> set_up_;
     std::vector<Member> members_ = {{"worker_file"},
@@ -363,8 +348,9 @@ private:
 
 }  // namespace
 
-Draft draft_of(const Project& project, const scenarios::json::Value& typed, const Path& env_file) {
-    return Drafter(project, typed).draft(env_file);
+Draft draft_of(const Project& project, const scenarios::json::Value& typed, SavedValues values,
+               const Path& env_file) {
+    return Drafter(project, typed, std::move(values)).draft(env_file);
 }
 
 }  // namespace redeliver::tester::compose

@@ -5,6 +5,7 @@
 
 #include "scenarios/json/value.h"
 #include "tester/compose/project.h"
+#include "tester/compose/saved_values.h"
 
 namespace redeliver::tester::compose {
 
@@ -18,8 +19,10 @@ struct Draft {
 };
 
 /// `typed` is a worker file with the version and the options of the command line. Its lists and its
-/// `set_up` add to the draft's, and its other values replace them. `env_file` is where the caller
-/// will write `Draft::variables`.
-Draft draft_of(const Project& project, const scenarios::json::Value& typed, const Path& env_file);
+/// `set_up` add to the draft's, and its other values replace them. `values` has the project's
+/// copies, and what the typed commands refer to. `env_file` is where the caller will write
+/// `Draft::variables`.
+Draft draft_of(const Project& project, const scenarios::json::Value& typed, SavedValues values,
+               const Path& env_file);
 
 }  // namespace redeliver::tester::compose

@@ -7,14 +7,6 @@
 namespace redeliver::tester::compose {
 namespace {
 
-/// redeliver replaces `{name}`, `{port}` and the like in a command. An empty pair of quotes after
-/// the brace keeps it from doing that to the user's text.
-bool starts_placeholder(std::string_view text) {
-    if (!text.starts_with('{')) return false;
-    const std::size_t end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz", 1);
-    return end != std::string_view::npos && end > 1 && text[end] == '}';
-}
-
 bool is_among(char c, std::string_view letters) {
     return letters.find(c) != std::string_view::npos;
 }
@@ -73,6 +65,12 @@ struct WordSplitter {
 };
 
 }  // namespace
+
+bool starts_placeholder(std::string_view text) {
+    if (!text.starts_with('{')) return false;
+    const std::size_t end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz_", 1);
+    return end != std::string_view::npos && end > 1 && text[end] == '}';
+}
 
 Text Text::reference(std::string expression, std::string value) {
     // `${port-}` means the same as `${port}`, and holds no placeholder.

@@ -9,6 +9,10 @@
 
 namespace redeliver::tester::compose {
 
+/// redeliver replaces `{name}`, `{port}` and the like in a command. `Text` puts an empty pair of
+/// quotes after such a brace, so that the user's text stays as it is.
+bool starts_placeholder(std::string_view text);
+
 /// A string that remembers which of its parts came from variables. Their values may be secret, so a
 /// draft refers to the variables, and the shell of each service expands them.
 class Text {

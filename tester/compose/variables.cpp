@@ -65,6 +65,17 @@ bool is_set_by_test(std::string_view name) {
 
 }  // namespace
 
+std::string add_copy(Values& copies, const std::string& name, const std::string& value) {
+    std::string plain = name;
+    std::ranges::replace_if(
+        plain, [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
+    // The name keeps its end, by which the evidence knows a password.
+    std::string copy = "ENV_" + plain;
+    for (int number = 2; copies.emplace(copy, value).first->second != value; ++number)
+        copy = fmt::format("ENV{}_{}", number, plain);
+    return copy;
+}
+
 void Variables::read_dot_env(const std::vector<Path>& files) {
     Values values;
     for (const Path& file : files) read_env_file(file, EnvFormat::compose, {}, values);
@@ -103,15 +114,13 @@ std::optional<Text> Variables::inherited(const std::string& name) {
 }
 
 Text Variables::copy_of(const std::string& name, const std::string& value) {
-    if (value.empty() || must_be_copied(name)) return Text(value);
-    std::string plain = name;
-    std::ranges::replace_if(
-        plain, [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
-    // The name keeps its end, by which the evidence knows a password.
-    std::string copy = "ENV_" + plain;
-    for (int number = 2; shared_->copies.emplace(copy, value).first->second != value; ++number)
-        copy = fmt::format("ENV{}_{}", number, plain);
-    return Text::reference("${" + copy + "}", value);
+    if (value.empty()) return Text(value);
+    return Text::reference("${" + add_copy(shared_->copies, name, value) + "}", value);
+}
+
+Text Variables::with_copies(const std::string& name, const Text& text) {
+    return text.with_literals(
+        [&](std::string_view part, bool) { return copy_of(name, std::string(part)); });
 }
 
 Text Variables::interpolate(std::string_view text, const scenarios::Place& place) {
@@ -171,38 +180,38 @@ Text Variables::take_braced(std::string_view& rest, const Level& level) {
             fmt::format("found no value for {}, expected one in your shell or in .env{}{}", name,
                         operand.shown().empty() ? "" : ": ",
                         scenarios::printable(operand.shown(), 200)));
-    // Shells agree about these characters in a default only if it has its own quotes.
-    const bool needs_quotes = operand.has_any_of("'{}");
-    const std::string suffix = fmt::format("{0}{1}{2}{3}{2}", has_colon ? ":" : "", sign,
-                                           needs_quotes ? "\"" : "", operand.escaped());
-    if (uses_operand) return refer(name, suffix, operand, level);
-    return refer(name, suffix, is_set ? Text(*value) : Text(), level);
+    const std::string modifier = fmt::format("{}{}", has_colon ? ":" : "", sign);
+    if (uses_operand) return refer(name, modifier, operand, operand, level);
+    return refer(name, modifier, operand, is_set ? Text(*value) : Text(), level);
 }
 
 Text Variables::plain_reference(const std::string& name, const Level& level) {
     const std::string* const value = find(name);
     if (value == nullptr && level.applies) shared_->unset.insert(name);
-    return refer(name, "", value == nullptr ? Text() : Text(*value), level);
+    return refer(name, "", {}, value == nullptr ? Text() : Text(*value), level);
 }
 
-Text Variables::refer(const std::string& name, const std::string& suffix, const Text& result,
-                      const Level& level) {
+Text Variables::refer(const std::string& name, const std::string& modifier, const Text& operand,
+                      const Text& result, const Level& level) {
     shared_->expanded_bytes += result.value().size();
     if (shared_->expanded_bytes > most_expanded_bytes)
         throw scenarios::BadInput(
             level.place, "found variables that expand to more than the 16 MiB that are allowed");
     // The shell of a test need not have the project's name, which is no secret.
     if (name == project_name_variable) return result;
-    if (!shell_.contains(name) && dot_env_.contains(name))
-        return result.is_literal() && result.value() == dot_env_.at(name)
-                   ? copy_of(name, dot_env_.at(name))
-                   : result;
+    if (!shell_.contains(name) && dot_env_.contains(name)) return with_copies(name, result);
     if (is_set_by_test(name)) {
         // As a reference, `${PORT:-3000}` would become 5000.
-        if (must_be_copied(name) || find(name) == nullptr) return result;
+        if (must_be_copied(name) || find(name) == nullptr) return with_copies(name, result);
         shared_->replaced.insert(name);
     }
-    return Text::reference(fmt::format("${{{}{}}}", name, suffix), result.value());
+    // The operand of `?` is a message. Shells agree about these characters in it only if it has its
+    // own quotes.
+    const Text shown = modifier.ends_with('?') ? operand : with_copies(name, operand);
+    const std::string_view quote = shown.has_any_of("'{}") ? "\"" : "";
+    return Text::reference(
+        fmt::format("${{{0}{1}{2}{3}{2}}}", name, modifier, quote, shown.escaped()),
+        result.value());
 }
 
 }  // namespace redeliver::tester::compose

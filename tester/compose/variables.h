@@ -18,11 +18,16 @@ using Values = std::map<std::string, std::string>;
 
 inline constexpr const char* project_name_variable = "COMPOSE_PROJECT_NAME";
 
+/// Adds a variable's value under a name such as `ENV_TOKEN`, or `ENV2_TOKEN` if that name has
+/// another value. Returns the name.
+std::string add_copy(Values& copies, const std::string& name, const std::string& value);
+
 /// Compose's interpolation: `$A`, `${A}`, `$$`, and `${A:-b}`, `${A:?b}` and `${A:+b}`, each also
 /// without the colon. Everything here throws scenarios::BadInput, which never shows a value.
 ///
-/// A value from the shell stays a reference to the shell's variable. A value from a file may be
-/// secret too, so it becomes a reference to one of the `copies`. Copies of this object share those.
+/// A value from the shell stays a reference to the shell's variable. A value from a file and a
+/// default may be secret too, so each becomes a reference to one of the `copies`. Copies of this
+/// object share those.
 class Variables {
 public:
     explicit Variables(Values shell) : shell_(std::move(shell)) {}
@@ -67,8 +72,10 @@ private:
     Text take_text(std::string_view& rest, const Level& level);
     Text take_braced(std::string_view& rest, const Level& level);
     Text plain_reference(const std::string& name, const Level& level);
-    Text refer(const std::string& name, const std::string& suffix, const Text& result,
-               const Level& level);
+    /// `modifier` is such as `:-`, or empty. `result` is today's value of the whole expression.
+    Text refer(const std::string& name, const std::string& modifier, const Text& operand,
+               const Text& result, const Level& level);
+    Text with_copies(const std::string& name, const Text& text);
 
     Values shell_;
     Values dot_env_;

@@ -35,6 +35,8 @@ PrivateNetwork::PrivateNetwork(Gate& gate, const Topology& topology, const Serve
     for (const Host& host : topology.hosts) names.push_back(host.name);
     for (const Service& service : topology.services)
         words.insert(words.end(), service.command.begin(), service.command.end());
+    // A worker file has the PATH of a command in its env file.
+    for (const EnvVariable& variable : topology.variables) words.push_back(variable.value);
     auto authority = bridge::cryptography->make_authority(names);
     trust_.emplace(*authority, folder_, words, setup.ca_files);
     gate.accept_tls(std::move(authority));

@@ -40,7 +40,8 @@ bool fuzz_compose(std::string_view input) {
     }
     // A draft that does not load ends the target with the loader's error.
     const compose::Draft draft =
-        draft_of(*project, scenarios::json::parse(R"({"worker_file": 14})", ""), "copies.env");
+        draft_of(*project, scenarios::json::parse(R"({"worker_file": 14})", ""),
+                 compose::SavedValues(project->copies), "copies.env");
     tester::Options options = tester::read_worker_file(draft.text, "worker.json");
     check_for_file(options, [&](const std::string&) { return draft.variables; });
     return true;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "scenarios/json/parse.h"
+#include "tester/compose/assignments.h"
 #include "tester/compose/draft.h"
 #include "tester/process/private_folder.h"
 #include "tester/topology/worker_file.h"
@@ -30,9 +31,11 @@ protected:
     /// Every draft must load.
     tester::Setup draft(const std::string& yaml, const Values& shell = {}) {
         write("compose.yaml", yaml);
+        const Project project =
+            read_project(chosen_files(shell, folder.path()), shell, folder / ".env");
         const Draft drafted =
-            draft_of(read_project(chosen_files(shell, folder.path()), shell, folder / ".env"),
-                     scenarios::json::parse(R"({"worker_file": 11})", ""), folder / "copies.env");
+            draft_of(project, scenarios::json::parse(R"({"worker_file": 11})", ""),
+                     SavedValues(project.copies), folder / "copies.env");
         text = drafted.text;
         write("copies.env", drafted.variables);
         Options options = read_worker_file(text, "worker.json");
@@ -47,8 +50,29 @@ protected:
         return std::string(error.what()).substr(folder.path().size() + 1);
     }
 
-    std::string output_of(const std::string& service, const std::string& variables = "") const {
+    /// The variables that a test reads from copies.env, beside those of `shell`.
+    Values saved(Values shell = {}) const {
+        add_unset_variables(parse_env_file(read_text(folder / "copies.env")), shell);
+        return shell;
+    }
+
+    /// The text with the saved values in place of the references that are whole words.
+    std::string filled(std::string command) const {
+        for (const auto& [name, value] : saved())
+            command = replaced(command, "\"${" + name + "}\"", Text(value).word());
+        return command;
+    }
+
+    std::vector<std::string> filled(std::vector<std::string> commands) const {
+        for (std::string& command : commands) command = filled(command);
+        return commands;
+    }
+
+    std::string output_of(const std::string& service, const Values& shell = {}) const {
         write("run.sh", service.substr(service.find(':') + 1));
+        std::string variables;
+        for (const auto& [name, value] : saved(shell))
+            variables += fmt::format(" {}={}", name, Text(value).word());
         const std::string command =
             fmt::format("cd {} && env -i PATH=/usr/bin:/bin {} sh run.sh >printed",
                         Text(folder.path()).word(), variables);
@@ -74,9 +98,13 @@ TEST_F(Compose, ExpandsVariablesAsComposeDoesAndTheShellAgrees) {
                              {R"(${U:-{"it's": `x` \ {port}}})", R"({"it's": `x` \ {port}})"},
                              {"${PORT:-3000}", "3000"}};
     for (const auto& [written, value] : expected) {
-        const Text result = Variables(Values{{"A", "a"}, {"E", ""}}).interpolate(written, {});
+        Variables variables(Values{{"A", "a"}, {"E", ""}});
+        const Text result = variables.interpolate(written, {});
+        write("copies.env", SavedValues(variables.copies()).file_for(result.word()));
         EXPECT_EQ(result.value(), value);
-        EXPECT_EQ(output_of("a: printf %s " + result.word(), "A=a E= PORT=5000"), value);
+        EXPECT_EQ(
+            output_of("a: printf %s " + result.word(), {{"A", "a"}, {"E", ""}, {"PORT", "5000"}}),
+            value);
     }
 }
 
@@ -102,7 +130,7 @@ TEST_F(Compose, TurnsServersIntoOptionsAndHosts) {
     EXPECT_THAT(setup.hosts, ElementsAre("db:5432=postgres", "localhost:5433=postgres",
                                          "log:19092=kafka", "log:9092=kafka", "mail:1025=smtp",
                                          "localhost:8080=api-v1", "api.v1:80=api-v1"));
-    EXPECT_THAT(*setup.set_up,
+    EXPECT_THAT(filled(*setup.set_up),
                 testing::ContainsRegex(
                     "^createuser -s -- ann && createdb -O ann -- shop .*/1.sql.*/2.sql.*migrate"));
     EXPECT_THAT(setup.services, ElementsAre(EndsWith("WRITE_THE_COMMAND_HERE")));
@@ -126,7 +154,7 @@ TEST_F(Compose, MergesAnchorsExtensionsAndTheOverrideFile) {
         "  a: {build: ., command: [old], environment: {A: 1, <<: [*env]}}\r\n"
         "  b: {extends: a, environment: [B=2]}\r\n"
         "  c: {build: ., profiles: [debug]}\r\n";
-    EXPECT_THAT(draft(yaml).services,
+    EXPECT_THAT(filled(draft(yaml).services),
                 ElementsAre(EndsWith("A=1 B=no D=4 old"), EndsWith("A=1 B=2 C=3 new")));
     EXPECT_EQ(draft(yaml, {{"COMPOSE_PROFILES", "x,debug"}}).services.size(), 3U);
 }
@@ -147,12 +175,12 @@ RUN <<END
 CMD wrong
 END
 )");
-    EXPECT_THAT(draft(R"(services:
+    EXPECT_THAT(filled(draft(R"(services:
   a: {build: api, image: mine}
   b: {image: mine, command: -v "a b"}
   c: {build: {context: api, target: base}}
 )")
-                    .services,
+                           .services),
                 ElementsAre(EndsWith("/api/src && env -u PORT A='x y' B='x y z' python ./main.py"),
                             EndsWith("./main.py -v 'a b'"), EndsWith("A='x y' base")));
 }
@@ -166,13 +194,77 @@ TEST_F(Compose, RefersToSecretsWithoutCopyingThem) {
     build: {context: ., args: [KEY]}
     env_file: a.env
     environment: [TOKEN, "URL=x:${KEY}"]
-    command: printenv URL OWN TOKEN
+    command: printenv URL OWN TOKEN BUILT
 )",
                              {{"TOKEN", "hidden3"}});
     EXPECT_THAT(text, Not(HasSubstr("hidden")));
     EXPECT_EQ(setup.env_file, folder / "copies.env");
-    EXPECT_EQ(read_text(folder / "copies.env"), "ENV_KEY=\"hidden1\"\nENV_OWN=\"hidden 2\"\n");
-    EXPECT_EQ(output_of(setup.services.at(0), "ENV_KEY=k ENV_OWN=o TOKEN=t"), "x:k\no\nt\n");
+    EXPECT_THAT(read_text(folder / "copies.env"), Not(HasSubstr("hidden3")));
+    EXPECT_EQ(output_of(setup.services.at(0), {{"TOKEN", "t"}}),
+              "x:hidden1\nhidden 2\nt\nhidden1\n");
+}
+
+TEST_F(Compose, SavesTheValuesThatItsFilesSpellOut) {
+    write("Dockerfile", "FROM python\nENV BUILT=hidden1\n");
+    write("compose.override.yaml", "services: {b: {environment: {KEY: hidden2}}}");
+    write("hidden3", "");
+    const auto setup = draft(R"(services:
+  db: {image: postgres, environment: [POSTGRES_USER=hidden4, PGHOST=hidden5]}
+  a:
+    build: .
+    volumes: [".:/app"]
+    environment:
+      KEY: hidden6
+      URL: u:hidden7@${SERVER}/${NAME:-hidden8}
+      FLAG: hidden9${SERVER:+hidden10}
+      FILE: /app/hidden3
+      HOOK: /hidden11
+      SMTP_HOST: ${SMTP_HOST:-hidden12}
+    command: printenv BUILT KEY URL FLAG FILE HOOK SMTP_HOST
+  b: {build: ., command: [sh, -c, 'OWN=hidden13 printenv KEY OWN; echo $$0', '${WORD:-hidden14}']}
+)",
+                             {{"SERVER", "then"}});
+    EXPECT_THAT(text, Not(HasSubstr("hidden")));
+    EXPECT_EQ(output_of(setup.services.at(0), {{"SERVER", "now"}}),
+              "hidden1\nhidden6\nu:hidden7@now/hidden8\nhidden9hidden10\n./hidden3\n/hidden11\n"
+              "hidden12\n");
+    EXPECT_EQ(output_of(setup.services.at(1)), "hidden2\nhidden13\nhidden14\n");
+    EXPECT_THAT(filled(*setup.set_up), StartsWith("createuser -s -- hidden4 "));
+}
+
+TEST_F(Compose, SavesTheAssignmentsOfACommandAndTheShellAgrees) {
+    for (const std::string command :
+         {R"(A=zq1 B='zq 2' printenv A B; A=zq3 printenv A)",
+          R"(true && exec env -u B 'a.b=zq"1' "A=zq\$2\x"\ 3 printenv a.b A)",
+          R"(export A=zq1 B=zq2; if C=zq3 printenv A B C; then (D=zq4 printenv D); fi)",
+          R"(A=zq1$V'zq2'"$V"${V}zq3`echo b`$((1 + (2))) printenv A)",
+          R"(A=~/zq1:~/zq2 B=${U:-zq 3} C="${V:-zq4}" printenv A B C)",
+          R"(A={name}:{smtp_port}/zq1 B='{name}zq2' printenv A B)",
+          R"-(echo "$(A=zq1 printenv A | (cat))" B=stays)-",
+          R"(sh -ec 'A="zq 1" printenv A; echo "{name}" {''port}')",
+          R"(sh -c "A='zq $V' B=zq2 printenv A B; echo "$V'x')",
+          R"(env -i A=zq1 sh -c 'B=zq2 /usr/bin/printenv A B')",
+          R"(echo -e A=zq1; >&2 B=zq2 true 2>&1; C=zq3; echo $C)",
+          "cat <<'END' # it's A=stays\nB=stays\nEND\nA=zq1 \\\n B='zq\n2' printenv A B"}) {
+        SavedValues values;
+        const std::string changed = save_assignments(command, values);
+        write("copies.env", values.file_for(changed));
+        const auto output = [&](const std::string& script) {
+            return output_of("a:" + replaced(replaced(script, "{name}", "w"), "{smtp_port}", "25"),
+                             {{"V", "v"}, {"HOME", "/h"}});
+        };
+        EXPECT_THAT(changed, Not(HasSubstr("zq")));
+        EXPECT_EQ(output(changed), output(command)) << changed;
+    }
+}
+
+TEST_F(Compose, LeavesACommandWithoutValuesAsItIs) {
+    for (const std::string command :
+         {"curl -d order=1 'a.test/?b=c'", "A= B=$C D={host}:{port} run", "node -e 'n=1'",
+          "echo 'open", "echo $(", "A=${", "\\", "cat <<"}) {
+        SavedValues values;
+        EXPECT_EQ(save_assignments(command, values), command);
+    }
 }
 
 TEST_F(Compose, ReadsEnvFilesAsComposeDoes) {
@@ -197,8 +289,7 @@ TEST_F(Compose, GivesEachServiceOnlyItsOwnVariables) {
   b: {extends: a, env_file: !override b.env}
 )",
                              {{"HOME", "/home/ann"}});
-    const std::string variables =
-        std::regex_replace(read_text(folder / "copies.env"), std::regex("\n"), " ") + "HOME=/h";
+    const Values variables = {{"HOME", "/h"}};
     EXPECT_EQ(output_of(setup.services.at(0), variables), "web /data\n");
     EXPECT_EQ(output_of(setup.services.at(1), variables), "beat /h\n");
 }
@@ -236,11 +327,11 @@ ENV MODE=${MODE:-production} FROM_ABOVE=$GLOBAL
 SHELL ["/bin/bash", "-c"]
 CMD source a
 )");
-    EXPECT_THAT(draft(R"(services:
+    EXPECT_THAT(filled(draft(R"(services:
   a: {build: .}
   b: {build: {dockerfile_inline: "FROM python\nCMD [\"inline\"]"}}
 )")
-                    .services,
+                           .services),
                 ElementsAre(EndsWith("FROM_ABOVE=g MODE=production /bin/bash -c 'source a'"),
                             EndsWith(" inline")));
 }
@@ -333,11 +424,12 @@ TEST_F(Compose, SuggestsAMigrationWithTheVariablesOfTheService) {
   api: {image: python, command: serve, environment: [DATABASE_URL=postgres://db/shop]}
   db: {image: postgres, environment: [POSTGRES_DB=)";
     const std::string migration =
-        R"-(DATABASE_URL=postgres://db/shop python3 manage.py migrate)",)-";
+        R"-(DATABASE_URL=\"${ENV_DATABASE_URL}\" python3 manage.py migrate)",)-";
     EXPECT_EQ(draft(yaml + "postgres]}").set_up, std::nullopt);
     EXPECT_THAT(text, HasSubstr(migration));
-    EXPECT_EQ(draft(yaml + "shop]}").set_up, "createdb -O postgres -- shop");
-    EXPECT_THAT(text, HasSubstr(R"(// "set_up": "createdb -O postgres -- shop && ()"));
+    EXPECT_EQ(filled(draft(yaml + "shop]}").set_up.value()), "createdb -O postgres -- shop");
+    EXPECT_THAT(text,
+                HasSubstr(R"(// "set_up": "createdb -O postgres -- \"${ENV_POSTGRES_DB}\" && ()"));
     EXPECT_THAT(text, HasSubstr(migration));
 }
 
