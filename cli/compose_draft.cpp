@@ -95,16 +95,11 @@ bool draft_from_compose(const std::vector<std::string>& named, InitWorkerOptions
     }
     const std::vector<std::string> found = compose::chosen_files(shell_variables());
     if (found.empty() || names_a_program(options.test)) return false;
-    const auto note = [&](const std::exception& error) {
-        options.notes = {fmt::format("note        nothing was drafted from {}: {}", found.front(),
-                                     error.what())};
-    };
     try {
         add_compose_draft(found, ".env", options);
-    } catch (const scenarios::BadInput& error) {
-        note(error);
     } catch (const std::invalid_argument& error) {
-        note(error);
+        options.notes = {fmt::format("note        nothing was drafted from {}: {}", found.front(),
+                                     error.what())};
     }
     return options.draft.has_value();
 }

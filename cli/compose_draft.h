@@ -11,8 +11,9 @@ namespace redeliver::cli {
 /// (--compose). If there are none and the options name no program to run, uses the compose file of
 /// the current folder. Returns whether it made a draft.
 ///
-/// Throws scenarios::BadInput or std::invalid_argument for an error in a --compose file. An error
-/// in the current folder's file only becomes a note, because the user did not ask for that file.
+/// Throws scenarios::BadInput for an error in a compose file. Options that fit no application throw
+/// std::invalid_argument with --compose. Without it they only get a note, because they may be meant
+/// for a single worker.
 bool draft_from_compose(const std::vector<std::string>& named, InitWorkerOptions& options);
 
 /// Throws a UsageError that tells the user what to do next, in two cases: `redeliver test` was

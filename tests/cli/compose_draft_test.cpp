@@ -123,13 +123,17 @@ TEST_F(InitFromCompose, YieldsToACommandOrAProcfileUnlessNamed) {
     EXPECT_THAT(written("c.json"), HasSubstr("queue:6379"));
 }
 
-TEST_F(InitFromCompose, FailsOnABadFileOnlyIfItWasNamed) {
-    folder.write("compose.yaml", "services: 5\n");
-    EXPECT_EQ(call({"init", "worker", "--compose", "compose.yaml"}).exit_code, 64);
-    EXPECT_FALSE(exists(folder.path() / "worker.json"));
-    const Finished found = call({"init", "worker"});
-    EXPECT_EQ(found.exit_code, 0);
-    EXPECT_THAT(found.out, HasSubstr("compose.yaml:1: services: found '5', expected a mapping"));
+TEST_F(InitFromCompose, RefusesAFileThatItCannotParse) {
+    for (const char* const yaml : {"\nservices: 5\n", "services:\n\tapi: {build: .}\n"}) {
+        folder.write("compose.yaml", yaml);
+        for (const Finished& each :
+             {call({"init", "worker", "--compose", "compose.yaml"}), call({"init", "worker"})}) {
+            EXPECT_EQ(each.exit_code, 64);
+            EXPECT_THAT(each.out + each.err,
+                        testing::MatchesRegex("redeliver: compose.yaml:2: [^\n]+\n"));
+            EXPECT_THAT(folder.files(), testing::ElementsAre("compose.yaml"));
+        }
+    }
 }
 
 TEST_F(InitFromCompose, IsWhatTestAdvises) {
