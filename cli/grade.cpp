@@ -15,6 +15,7 @@
 #include "reports/text/words.h"
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
+#include "tester/sandbox/view_plan.h"
 
 namespace redeliver::cli {
 
@@ -72,17 +73,28 @@ std::vector<const Exercise*> exercises_to_grade(const GradeOptions& options) {
     return chosen;
 }
 
-/// Throws UsageError if a submitted answer needs an interpreter that is not installed. That is not
-/// the student's mistake, and must not cost points.
-void require_interpreters(const Exercise& exercise, const std::vector<std::string>& folders) {
+/// Adds a sandbox for each language in which the exercise was answered. Throws UsageError if one
+/// cannot run on this machine. That is not the student's mistake, and must not cost points.
+void add_sandboxes(const Exercise& exercise, const std::vector<std::string>& folders,
+                   exercises::Conditions& conditions) {
     for (const Answer& starter : starters_of(exercise)) {
         const auto has_it = [&](const std::string& folder) {
             return is_taken(std::filesystem::path(folder) / starter.file);
         };
-        if (starter.language != nullptr && std::ranges::any_of(folders, has_it) &&
-            !is_installed(*starter.language))
+        if (starter.language == nullptr || conditions.sandboxes.contains(starter.language) ||
+            std::ranges::none_of(folders, has_it))
+            continue;
+        const auto sandbox = plan_sandbox(*starter.language);
+        if (!sandbox)
             throw UsageError(fmt::format("cannot grade {}: {} is not installed", starter.file,
                                          starter.language->interpreter));
+        for (const std::string& folder : folders)
+            if (const auto shown = folder_that_shows(*sandbox, folder))
+                throw UsageError(fmt::format(
+                    "'{}' is in {}, which every answer can read; move the students' folders",
+                    folder, *shown));
+        conditions.sandboxes.emplace(starter.language, *sandbox);
+        require_working_sandbox(exercise, starter, conditions);
     }
 }
 
@@ -98,6 +110,10 @@ exercises::Marks grade_folder(const std::filesystem::path& folder, const Exercis
     if (answers.empty()) return no_points(exercise, wanted + " is missing");
     // If the folder has answers in two languages, grade the first that differs from its starter.
     for (Answer& answer : answers) {
+        // A link could hand in the teacher's solution, or that of another student.
+        if (!tester::is_within(tester::canonical_path(folder / answer.file),
+                               tester::canonical_path(folder)))
+            return no_points(exercise, answer.file + " is a link to a file outside this folder");
         const std::string starter = answer.text;
         try {
             answer.text = read_file((folder / answer.file).string());
@@ -147,7 +163,6 @@ ExitCode grade(const GradeOptions& options, Streams& streams) {
             throw UsageError(
                 fmt::format("'{}' is not a folder; name one folder for each student", folder));
     const std::vector<const Exercise*> chosen = exercises_to_grade(options);
-    for (const Exercise* const exercise : chosen) require_interpreters(*exercise, options.folders);
     if (options.csv) {
         std::error_code ignored;
         if (options.csv->empty() || std::filesystem::is_directory(*options.csv, ignored))
@@ -156,12 +171,14 @@ ExitCode grade(const GradeOptions& options, Streams& streams) {
     }
 
     const Interruption interruption;
-    const exercises::Conditions conditions{.seed = options.seed,
-                                           .time_limit = std::chrono::seconds(options.seconds),
-                                           .attend = Interruption::check};
+    exercises::Conditions conditions{.seed = options.seed,
+                                     .time_limit = std::chrono::seconds(options.seconds),
+                                     .attend = Interruption::check};
     std::vector<exercises::Student> students;
     bool has_reasons = false;
     try {
+        for (const Exercise* const exercise : chosen)
+            add_sandboxes(*exercise, options.folders, conditions);
         for (const std::string& folder : options.folders) {
             exercises::Student student{.folder = folder};
             for (const Exercise* const exercise : chosen)

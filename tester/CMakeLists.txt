@@ -201,6 +201,7 @@ add_folder_library(tester
         process/thread_watch.cpp
         process/worker_clock.cpp
         process/worker_log.cpp
+        sandbox/jail.cpp
         sandbox/namespaces.cpp
         sandbox/open_files.cpp
         sandbox/private_files.cpp

@@ -3,9 +3,11 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 
+#include "cli/exercises/answer_sandbox.h"
 #include "cli/exercises/exercise.h"
 
 namespace redeliver::cli::exercises {
@@ -25,6 +27,8 @@ struct Conditions {
     std::chrono::seconds time_limit{60};
     /// Called while a check runs. It may throw to end the check.
     std::function<void()> attend = [] {};
+    /// For each language in which a student has answered.
+    std::map<const Language*, AnswerSandbox> sandboxes = {};
 };
 
 /// Why a check failed. Nothing if it passed.

@@ -60,8 +60,15 @@ std::uint64_t Exercise::points() const {
 
 std::span<const Language> languages() {
     static constexpr std::array all = {
-        Language{.name = "python", .ending = ".py", .interpreter = "python3"},
-        Language{.name = "node", .ending = ".mjs", .interpreter = "node"}};
+        // A virtual environment is often part of a checkout, so this asks for its base.
+        Language{.name = "python",
+                 .ending = ".py",
+                 .interpreter = "python3",
+                 .prints_own_path = "-ISc 'import sys; print(sys._base_executable)'"},
+        Language{.name = "node",
+                 .ending = ".mjs",
+                 .interpreter = "node",
+                 .prints_own_path = "-p process.execPath"}};
     return all;
 }
 

@@ -52,6 +52,8 @@ struct Language {
     std::string_view name;
     std::string_view ending;
     std::string_view interpreter;
+    /// Shell words that make the interpreter print the path of its program.
+    std::string_view prints_own_path;
 };
 
 /// The languages in which students can write a worker. The first is the default.

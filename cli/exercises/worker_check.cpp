@@ -1,21 +1,25 @@
 #include "cli/exercises/worker_check.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include <algorithm>
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
+#include <array>
+#include <iterator>
 #include <map>
 #include <set>
+#include <sstream>
+#include <system_error>
 
+#include "cli/errors.h"
 #include "cli/exercises/handout.h"
 #include "reports/text/words.h"
 #include "scenarios/format/reader.h"
 #include "scenarios/json/parse.h"
 #include "tester/campaign/coverage/no_injection_point.h"
 #include "tester/process/not_testable.h"
-#include "tester/process/shell_command.h"
+#include "tester/process/private_folder.h"
 
 namespace redeliver::cli::exercises {
 
@@ -56,60 +60,113 @@ WorkerCheck read_check(const Exercise& exercise, const Value& own) {
     return check;
 }
 
-class TemporaryFolder {
+/// The client's `work` logs a line for each call: the process, the message, `done` or `failed`.
+/// The log is a named pipe, so a worker cannot change the lines that it has written.
+class WorkLog {
 public:
-    TemporaryFolder() {
-        std::string name = std::filesystem::temp_directory_path() / "redeliver-grade-XXXXXX";
-        if (::mkdtemp(name.data()) == nullptr)
-            throw std::system_error(errno, std::generic_category(), "cannot create " + name);
-        path_ = std::filesystem::absolute(name);
-    }
-    ~TemporaryFolder() {
-        std::error_code ignored;
-        std::filesystem::remove_all(path_, ignored);
-    }
-    TemporaryFolder(const TemporaryFolder&) = delete;
-    TemporaryFolder& operator=(const TemporaryFolder&) = delete;
+    /// Where the workers find it.
+    static constexpr const char* inside = "/work.log";
 
-    const std::filesystem::path& path() const { return path_; }
+    WorkLog() {
+        if (::mkfifo(path().c_str(), S_IRUSR | S_IWUSR) == 0)
+            pipe_ = tester::Descriptor(::open(path().c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC));
+        if (!pipe_.is_open() || ::fchmod(pipe_.get(), S_IWUSR | S_IWGRP | S_IWOTH) != 0)
+            throw std::system_error(errno, std::generic_category(), "cannot create " + path());
+        // A worker that waits for room in the pipe would seem to be idle.
+        ::fcntl(pipe_.get(), F_SETPIPE_SZ, most_bytes);
+    }
 
-    void write(const std::string& name, std::string_view text) const {
-        std::ofstream file(path_ / name);
-        if (!(file << text << std::flush))
-            throw std::system_error(errno, std::generic_category(),
-                                    "cannot write " + (path_ / name).string());
+    std::string path() const { return folder_ / "work.log"; }
+    const std::string& text() const { return text_; }
+
+    void read() {
+        std::array<char, 65'536> block{};
+        for (std::size_t total = 0; total < most_bytes; total += block.size()) {
+            const ::ssize_t size = ::read(pipe_.get(), block.data(), block.size());
+            if (size <= 0) return;
+            if (text_.size() < most_bytes)
+                text_.append(block.data(), static_cast<std::size_t>(size));
+        }
     }
 
 private:
-    std::filesystem::path path_;
+    static constexpr std::size_t most_bytes = 1U << 20U;
+
+    tester::PrivateFolder folder_;
+    tester::Descriptor pipe_;
+    std::string text_;
 };
 
-std::string test_command(const WorkerCheck& check, const Answer& answer,
-                         const std::filesystem::path& folder, std::chrono::seconds time_limit) {
-    using reports::shell_word;
-    std::string command = fmt::format(
-        "cd {0} && exec {1} test --json --restart --jobs 1 --horizon 10m --start-timeout {2} "
-        "--patience {2} --workers {3} --messages {4} --message {5} --effects-in {6}",
-        shell_word(folder.string()),
-        shell_word(std::filesystem::read_symlink("/proc/self/exe").string()),
-        std::max<std::int64_t>(1, time_limit.count() / 3), check.workers, check.messages,
-        shell_word(check.message), shell_word(check.effects_in));
-    if (check.poison) command += " --poison " + shell_word(*check.poison);
-    command += " --first --accept accept.txt";
-    for (const std::string& fault : check.faults) command += " --only " + fault;
+std::vector<std::string> test_arguments(const WorkerCheck& check, std::chrono::seconds time_limit) {
+    const std::string wait = std::to_string(std::max<std::int64_t>(1, time_limit.count() / 3));
+    std::vector<std::string> words = {"test", "--json", "--restart", "--first"};
+    const auto add = [&](const char* option, const std::string& value) {
+        words.insert(words.end(), {option, value});
+    };
+    add("--jobs", "1");
+    add("--horizon", "10m");
+    add("--start-timeout", wait);
+    add("--patience", wait);
+    add("--workers", std::to_string(check.workers));
+    add("--messages", std::to_string(check.messages));
+    add("--message", check.message);
+    add("--effects-in", check.effects_in);
+    add("--accept", "accept.txt");
+    add("--allow-path", WorkLog::inside);
+    if (check.poison) add("--poison", *check.poison);
+    for (const std::string& fault : check.faults) add("--only", fault);
     // To run only baseline trials, select a fault that exists only for Kafka. Exercises use Redis.
-    if (check.faults.empty()) command += " --only killed-late";
-    return fmt::format("{} -- {} {} '{{name}}'", command, answer.language->interpreter,
-                       answer.file);
+    if (check.faults.empty()) add("--only", "killed-late");
+    return words;
 }
 
-/// Extracts the cause from the error message of a test that could not run. The advice after it is
-/// dropped, because it names options that students cannot set.
-std::string refusal_in(std::string_view errors) {
+struct TestRun {
+    tester::Printed printed;
+    std::string work_log;
+
+    bool has_report() const { return printed.exit_code <= 2 && !printed.text.empty(); }
+};
+
+/// Nothing if the test does not finish in time.
+std::optional<TestRun> run_test_of(const Answer& answer, const WorkerCheck& check,
+                                   const Conditions& conditions) {
+    struct TimeIsUp : std::exception {};
+    const AnswerSandbox& sandbox = conditions.sandboxes.at(answer.language);
+    const auto deadline = std::chrono::steady_clock::now() + conditions.time_limit;
+    try {
+        WorkLog log;
+        tester::Jail jail = sandbox.jail;
+        std::ranges::move(test_arguments(check, conditions.time_limit),
+                          std::back_inserter(jail.words));
+        jail.words.insert(jail.words.end(), {"--", sandbox.interpreter, answer.file, "{name}"});
+        const std::string client = client_file(*answer.language);
+        jail.files = {{client, std::string(code_file(client))},
+                      {answer.file, answer.text},
+                      {"accept.txt", fmt::format("version 2\n{}\n", check.accept)}};
+        jail.shown[WorkLog::inside] = log.path();
+        jail.environment["REDELIVER_WORK_LOG"] = WorkLog::inside;
+        tester::Printed printed = run_in_jail(jail, [&] {
+            conditions.attend();
+            log.read();
+            if (std::chrono::steady_clock::now() > deadline) throw TimeIsUp();
+        });
+        log.read();
+        return TestRun{std::move(printed), log.text()};
+    } catch (const TimeIsUp&) {
+        return {};
+    } catch (const tester::NotTestable& error) {
+        throw UsageError(fmt::format("cannot grade {}: {}", answer.file, error.what()));
+    }
+}
+
+/// The error message of a test that made no report.
+std::string error_line_of(const tester::Printed& printed) {
     constexpr std::string_view prefix = "redeliver: ";
+    std::string_view errors = printed.errors;
+    if (errors.empty()) return fmt::format("the test ended with exit code {}", printed.exit_code);
     if (const std::size_t at = errors.find(prefix); at != std::string_view::npos)
         errors.remove_prefix(at + prefix.size());
-    return std::string(errors.substr(0, errors.find_first_of(";\n")));
+    return std::string(errors.substr(0, errors.find('\n')));
 }
 
 Failure failure_in_report(const Value& report, const WorkerCheck& check) {
@@ -133,11 +190,10 @@ Failure failure_in_report(const Value& report, const WorkerCheck& check) {
     return {};
 }
 
-/// The client's `work` logs a line for each call: the process, the message, `done` or `failed`.
-Failure failure_in_log(const std::filesystem::path& log, const WorkerCheck& check) {
+Failure failure_in_log(const std::string& log, const WorkerCheck& check) {
     std::set<std::string> processes;
     std::map<std::string, std::uint64_t> failures;
-    std::ifstream lines(log);
+    std::istringstream lines(log);
     for (std::string process, message, result; lines >> process >> message >> result;) {
         processes.insert(process);
         if (result == "failed") ++failures[message];
@@ -156,42 +212,32 @@ Failure failure_in_log(const std::filesystem::path& log, const WorkerCheck& chec
 
 }  // namespace
 
-bool is_installed(const Language& language) {
-    const tester::ShellCommand search{.text = fmt::format("command -v {}", language.interpreter),
-                                      .name = "the shell"};
-    return run_shell(search, std::chrono::minutes(1), {}).exit_code == 0;
+void require_working_sandbox(const Exercise& exercise, const Answer& starter,
+                             const Conditions& conditions) {
+    Conditions patient = conditions;
+    patient.time_limit = std::max(conditions.time_limit, Conditions().time_limit);
+    const std::optional<TestRun> run =
+        run_test_of(starter, read_check(exercise, scenarios::json::object_value()), patient);
+    if (!run || !run->has_report())
+        throw UsageError(fmt::format(
+            "cannot grade {}: its starter does not run in the sandbox: {}", starter.file,
+            run ? error_line_of(run->printed) : "the test did not finish"));
 }
 
 Failure check_worker(const Exercise& exercise, const Value& check, const Answer& answer,
                      const Conditions& conditions) {
     const WorkerCheck wanted = read_check(exercise, check);
-    const TemporaryFolder folder;
-    const std::string client = client_file(*answer.language);
-    folder.write(client, code_file(client));
-    folder.write(answer.file, answer.text);
-    folder.write("accept.txt", fmt::format("version 2\n{}\n", wanted.accept));
-    const std::filesystem::path log = folder.path() / "work.log";
-
-    const auto deadline = std::chrono::steady_clock::now() + conditions.time_limit;
-    tester::Printed printed;
-    try {
-        printed = tester::run_shell(
-            {.text = test_command(wanted, answer, folder.path(), conditions.time_limit),
-             .environment = {{"REDELIVER_WORK_LOG", log.string()}},
-             .name = "the test"},
-            conditions.time_limit, conditions.attend);
-    } catch (const tester::NotTestable& error) {
-        if (std::chrono::steady_clock::now() < deadline) return error.what();
+    const std::optional<TestRun> run = run_test_of(answer, wanted, conditions);
+    if (!run)
         return fmt::format("the test did not finish within {} s", conditions.time_limit.count());
+    if (!run->has_report()) {
+        // The advice after the cause names options that students cannot set.
+        const std::string error = error_line_of(run->printed);
+        return error.substr(0, error.find(';'));
     }
-    if (printed.exit_code > 2 || printed.text.empty()) {
-        if (printed.errors.empty())
-            return fmt::format("the test ended with exit code {}", printed.exit_code);
-        return refusal_in(printed.errors);
-    }
-    const Value report = scenarios::json::parse(printed.text, "the report of the test");
+    const Value report = scenarios::json::parse(run->printed.text, "the report of the test");
     if (Failure failure = failure_in_report(report, wanted)) return failure;
-    return failure_in_log(log, wanted);
+    return failure_in_log(run->work_log, wanted);
 }
 
 }  // namespace redeliver::cli::exercises

@@ -24,6 +24,7 @@ std::string namespace_advice(const std::string& root) {
         Switch{"user.max_user_namespaces", "0", "10000"},
         Switch{"user.max_mnt_namespaces", "0", "10000"},
         Switch{"user.max_ipc_namespaces", "0", "10000"},
+        Switch{"user.max_pid_namespaces", "0", "10000"},
         Switch{"user.max_net_namespaces", "0", "10000"}};
     std::vector<std::string> changes;
     for (const auto& [name, denies, allows] : switches) {

@@ -9,6 +9,8 @@ import json
 import os
 import re
 import shlex
+import shutil
+import socket
 import subprocess
 import sys
 import tempfile
@@ -25,6 +27,31 @@ PROGRAM = Path(sys.argv.pop(1)).resolve()
 # A shim such as pyenv's takes longer to start than a whole check takes.
 ENVIRONMENT = {**os.environ, "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}"}
 
+AS_NOBODY = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
+
+# The start of an answer. It fails, and so earns no points, if it can reach anything of the teacher's.
+LOOKS_AROUND = """
+import contextlib, os, socket, stat
+from pathlib import Path
+
+def fails(action):
+    try:
+        action()
+    except OSError:
+        return True
+
+assert not [path for path in {paths} if os.path.exists(path)]
+assert "TEACHER_TOKEN" not in os.environ and os.getuid() != 0
+assert fails(lambda: socket.create_connection(("127.0.0.1", {port})))
+assert fails(lambda: os.kill({process}, 0))
+for process in Path("/proc").glob("[0-9]*"):
+    assert process.name != "1", "sees the test itself"
+    with contextlib.suppress(OSError):
+        assert b"teacher-process" not in (process / "cmdline").read_bytes()
+assert stat.S_ISFIFO(os.stat(os.environ["REDELIVER_WORK_LOG"]).st_mode)
+assert fails(lambda: open(os.environ["REDELIVER_WORK_LOG"]))
+"""
+
 
 def set_setting(system, path, value):
     *groups, name = path.split(".") if system.get("kind", "pipeline") == "pipeline" else [path]
@@ -38,10 +65,16 @@ class Exercises(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.root = Path(folder.name)
+        self.program = [PROGRAM]
+        self.environment = ENVIRONMENT
 
     def redeliver(self, *words, exit_code=0, folder="."):
         done = subprocess.run(
-            [PROGRAM, *words], cwd=self.root / folder, env=ENVIRONMENT, capture_output=True, text=True
+            [*self.program, *words],
+            cwd=self.root / folder,
+            env=self.environment,
+            capture_output=True,
+            text=True,
         )
         self.assertEqual(done.returncode, exit_code, done.stdout + done.stderr)
         return done.stdout + done.stderr
@@ -59,6 +92,11 @@ class Exercises(unittest.TestCase):
         for path, value in settings.items():
             set_setting(story["system"], path, value)
         file.write_text(json.dumps(story | members))
+
+    def repaired_worker(self, student, start=""):
+        file = self.hand_out("fresh-key.py", student)
+        file.write_text(start + file.read_text().replace("os.urandom(16).hex()", 'fields["order"]'))
+        return file
 
     def grade(self, *words):
         """Returns the rows of the CSV file."""
@@ -142,6 +180,65 @@ class Exercises(unittest.TestCase):
         self.assertEqual([row["total"] for row in rows], ["10", "10", "10", "0"])
         for row, reason in zip(rows, ["within", "exit", "is missing", "ack-first.json:1"], strict=True):
             self.assertIn(reason, row["reasons"])
+
+    def test_an_answer_cannot_run_the_teachers_solution_or_write_beside_it(self):
+        solution = self.repaired_worker("reference")
+        marker = self.root / "marker.txt"
+        self.root.chmod(0o777)
+        self.hand_out("fresh-key.py", "writes").write_text(f"open({str(marker)!r}, 'w').write('here')")
+        self.hand_out("fresh-key.py", "runs").write_text(f"exec(open({str(solution)!r}).read())")
+        link = self.hand_out("fresh-key.py", "links")
+        link.unlink()
+        link.symlink_to(solution)
+        rows = self.grade("reference", "writes", "runs", "links")
+        self.assertEqual([row["total"] for row in rows], ["10", "0", "0", "0"])
+        self.assertIn("a link to a file outside", rows[3]["reasons"])
+        self.assertFalse(marker.exists())
+
+    def expect_an_answer_to_see_nothing(self):
+        server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        process = self.enterContext(subprocess.Popen(["teacher-process", "100"], executable="sleep"))
+        self.addCleanup(process.kill)
+        self.environment = self.environment | {"TEACHER_TOKEN": "made-up"}
+        paths = [str(each) for each in (self.hand_out("lab.py", "bob"), self.root, HERE, "/etc/shadow")]
+        port = server.getsockname()[1]
+        self.repaired_worker("ada", LOOKS_AROUND.format(paths=paths, port=port, process=process.pid))
+        self.expect_parts({"ada": "all"})
+
+    def test_an_answer_sees_no_files_variables_servers_or_processes_of_the_teacher(self):
+        self.expect_an_answer_to_see_nothing()
+
+    @unittest.skipUnless(os.geteuid() == 0, "all other tests run as an ordinary user")
+    def test_an_ordinary_user_gets_the_same_sandbox(self):
+        self.root.chmod(0o777)
+        self.program = [*AS_NOBODY, shutil.copy(PROGRAM, self.root)]
+        self.environment = {"PATH": "/usr/bin:/bin"}
+        self.expect_an_answer_to_see_nothing()
+
+    def test_an_answer_cannot_write_its_own_result(self):
+        forgery = {"findings": [], "not_tested": [], "as_expected": True}
+        file = self.hand_out("fresh-key.py", "ada")
+        file.write_text(f"""
+import contextlib, os
+for path in "accept.txt", "redeliver-accept.txt", "out/report.json", "/proc/1/fd/1":
+    with contextlib.suppress(OSError), open(path, "w") as file:
+        file.write({json.dumps(forgery)!r})
+{file.read_text()}""")
+        (row,) = self.grade("ada")
+        self.assertEqual(row["total"], "0")
+        self.assertIn("TWICE", row["reasons"])
+
+    def test_without_namespaces_no_worker_is_graded(self):
+        self.repaired_worker("ada")
+        self.edit_story("ack-first", "bob", STORY_ANSWERS["ack-first"]["repair"]["set"])
+        for kind in "user", "pid":
+            # The limit holds only in this new namespace.
+            deny = f'echo 0 > /proc/sys/user/max_{kind}_namespaces; exec "$@"'
+            self.program = ["unshare", "--map-root-user", "sh", "-ec", deny, "sh", PROGRAM]
+            (line,) = self.redeliver("grade", "ada", "--csv", "points.csv", exit_code=64).splitlines()
+            self.assertIn(f"sysctl -w user.max_{kind}_namespaces=", line)
+            self.assertFalse((self.root / "points.csv").exists())
+            self.assertIn("10/10", self.redeliver("grade", "bob"))
 
     def test_a_class_gets_one_table_and_a_csv_file_without_formulas(self):
         self.edit_story("ack-first", "ada", STORY_ANSWERS["ack-first"]["half"]["set"])
