@@ -362,6 +362,7 @@ void save_assignments(Options& options, SavedValues& values) {
     if (setup.effects && !is_query(*setup.effects)) save(*setup.effects);
     for (std::string& check : setup.checks)
         if (!is_query(check)) save(check);
+    values.save_secrets(options);
 }
 
 }  // namespace redeliver::tester::compose

@@ -19,7 +19,7 @@ namespace redeliver::tester::compose {
 std::string save_assignments(std::string_view command, SavedValues& values);
 
 /// Does the same to every command in the options. The worker's own command becomes a call of the
-/// shell if it needs one to expand the references.
+/// shell if it needs one to expand the references. The other secrets in them are saved too.
 void save_assignments(Options& options, SavedValues& values);
 
 }  // namespace redeliver::tester::compose

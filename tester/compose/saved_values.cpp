@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "tester/topology/given_secrets.h"
+
 namespace redeliver::tester::compose {
 namespace {
 
@@ -49,12 +51,21 @@ Text SavedValues::save(const std::string& name, const Text& value) {
     return Text::reference("${" + copy + "}", value.value());
 }
 
+void SavedValues::save_secrets(Options& options) {
+    const Secrets secrets = secrets_in_commands(options);
+    std::map<std::string, std::string> marks;
+    for (const auto& [name, value] : secrets.by_name())
+        marks[name] = mark_with_name(add_copy(lines_, name, env_escaped(value)));
+    for (std::string* const command : all_commands_of(options))
+        *command = with_secrets(secrets.masked(*command), marks);
+}
+
 std::string SavedValues::file_for(const std::string& worker_file) const {
     const auto lines_used_by = [&](const std::string& text, bool is_composed) {
         std::string lines;
         for (const auto& [name, value] : lines_)
             if (!value.empty() && composed_.contains(name) == is_composed &&
-                text.contains("${" + name + "}"))
+                (text.contains("${" + name + "}") || secret_names_in(text).contains(name)))
                 lines += fmt::format("{}=\"{}\"\n", name, value);
         return lines;
     };

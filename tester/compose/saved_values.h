@@ -7,6 +7,10 @@
 #include "tester/compose/variables.h"
 #include "tester/topology/env_file.h"
 
+namespace redeliver::tester {
+struct Options;
+}  // namespace redeliver::tester
+
 namespace redeliver::tester::compose {
 
 /// The env file that `init worker` writes. Any variable may be secret, so a worker file has only
@@ -22,6 +26,10 @@ public:
 
     /// Returns a text with the same value, but without literal parts.
     Text save(const std::string& name, const Text& value);
+
+    /// Saves the secrets that are no variables, such as the token in a header. The commands get
+    /// marks in their place, which a test fills in from the env file.
+    void save_secrets(Options& options);
 
     /// The text of the env file for a worker file. Empty if that refers to no saved value.
     std::string file_for(const std::string& worker_file) const;

@@ -24,10 +24,6 @@ constexpr std::string_view mark_start = "{secret-";
 /// A shorter secret is replaced only where it has a name, because it is a part of many other texts.
 constexpr std::size_t shortest_known = 6;
 
-std::string mark_with_name(std::string_view name) {
-    return fmt::format("{}{}}}", mark_start, name);
-}
-
 /// The size of the mark or the checksum at the start of the text, or 0.
 std::size_t mark_size(std::string_view text) {
     if (text.starts_with(secret_prefix))
@@ -234,6 +230,10 @@ std::string Secrets::masked_data(std::string_view name, std::string_view text) c
         rest = secret.data() + secret.size();
     }
     return result + in_data_.applied_to({rest, known.data() + known.size()});
+}
+
+std::string mark_with_name(std::string_view name) {
+    return fmt::format("{}{}}}", mark_start, name);
 }
 
 std::set<std::string> secret_names_in(std::string_view text) {

@@ -71,6 +71,8 @@ private:
     TextReplacer in_data_;
 };
 
+/// `{secret-API_KEY}`
+std::string mark_with_name(std::string_view name);
 /// The names in the marks of a text: `API_KEY` for `{secret-API_KEY}`.
 std::set<std::string> secret_names_in(std::string_view text);
 /// The text with the value of each mark whose name is there.

@@ -96,7 +96,7 @@ bool map_ids(pid_t process) {
     const std::string why = system_error_text();
     const bool is_denied = reason == EPERM || reason == EACCES || reason == ENOSPC;
     throw NotTestable(fmt::format(
-        "an application needs a sandbox, but redeliver cannot {} ({}): {}", step, why,
+        "a test needs a sandbox, but redeliver cannot {} ({}): {}", step, why,
         is_denied ? namespace_advice() : "it needs Linux 5.12 or later with overlay file systems"));
 }
 

@@ -43,21 +43,7 @@ ValuesByName values_for_marks(const Options& options) {
     return values;
 }
 
-std::vector<std::string*> all_commands_of(Options& options) {
-    std::vector<std::string*> all = commands_of(options.setup);
-    for (std::string& word : options.command) all.push_back(&word);
-    return all;
-}
-
-}  // namespace
-
-Secrets given_secrets(const Options& options) {
-    std::error_code error;
-    Secrets secrets(
-        program_text(),
-        fmt::format("{} {} {}", std::filesystem::absolute(options.folder, error).string(),
-                    options.accepted.value_or(""), options.worker_file.value_or("")));
-    for (const auto& [name, value] : variables_of(options)) secrets.add_variable(name, value);
+void add_commands(const Options& options, Secrets& secrets) {
     // A word of the worker's command is whole, even with blanks. Its option is the word before it.
     std::string line;
     for (const std::string& word : options.command) {
@@ -70,9 +56,34 @@ Secrets given_secrets(const Options& options) {
     secrets.add_command(line);
     Setup setup = options.setup;
     for (const std::string* const command : commands_of(setup)) secrets.add_command(*command);
+}
+
+}  // namespace
+
+Secrets given_secrets(const Options& options) {
+    std::error_code error;
+    Secrets secrets(
+        program_text(),
+        fmt::format("{} {} {}", std::filesystem::absolute(options.folder, error).string(),
+                    options.accepted.value_or(""), options.worker_file.value_or("")));
+    for (const auto& [name, value] : variables_of(options)) secrets.add_variable(name, value);
+    add_commands(options, secrets);
+    const Setup& setup = options.setup;
     for (const std::optional<std::string>& url : {setup.postgres, setup.mysql, setup.mongodb})
         if (url) secrets.add_command(*url);
     return secrets;
+}
+
+Secrets secrets_in_commands(const Options& options) {
+    Secrets secrets(program_text());
+    add_commands(options, secrets);
+    return secrets;
+}
+
+std::vector<std::string*> all_commands_of(Options& options) {
+    std::vector<std::string*> all = commands_of(options.setup);
+    for (std::string& word : options.command) all.push_back(&word);
+    return all;
 }
 
 std::vector<std::string*> commands_of(Setup& setup) {

@@ -12,9 +12,11 @@ namespace redeliver::tester {
 
 /// Those in redeliver's environment, in the env file, and in the commands and URLs of the options.
 Secrets given_secrets(const Options& options);
+Secrets secrets_in_commands(const Options& options);
 
-/// The options that may hold secrets.
+/// The options that may hold secrets. The second adds the words of the worker's command.
 std::vector<std::string*> commands_of(Setup& setup);
+std::vector<std::string*> all_commands_of(Options& options);
 
 /// Replaces each masked command of a case with the one in a worker file that it was made from.
 void take_commands_from(Setup file, Setup& setup);

@@ -51,6 +51,10 @@ def adds(order):
     redis("SADD", "paid", order)
 
 
+def stores_a_document(order):
+    redis("SET", "invoice:" + order, "x" * (int(argument) << 20))
+
+
 def prints(order):
     print("received", order)
     print("\033[32mcharged\033[0m", order)
