@@ -61,6 +61,19 @@ __attribute__((constructor)) void map_page() {
 
 /// What the thread's next look at the monotonic clock does not show yet.
 __attribute__((tls_model("initial-exec"))) thread_local Nanoseconds unseen_step = 0;
+/// What the thread's last look did not show.
+__attribute__((tls_model("initial-exec"))) thread_local Nanoseconds hidden_step = 0;
+
+/// Python may look at the clock only to wait a few milliseconds for its interpreter lock. That is
+/// not the event loop's look, so the step stays unseen. Returns the deadline on the true clock.
+Nanoseconds keep_step_unseen(::clockid_t clock, Nanoseconds deadline) {
+    constexpr Nanoseconds brief = 10 * millisecond;
+    const Nanoseconds step = std::exchange(hidden_step, 0);
+    if (step == 0 || clock != CLOCK_MONOTONIC || deadline + step > now(clock) + brief)
+        return deadline;
+    unseen_step = step;
+    return deadline + step;
+}
 
 std::atomic<bool> has_connected = false;
 
@@ -207,7 +220,7 @@ template <class Attempt>
 int wait_one_slice(::clockid_t clock, const ::timespec* time, int timed_out, Attempt attempt) {
     if (!is_timed(time)) return attempt(time);
     const Wakeable wakeable;
-    Wait wait(clock, count(*time));
+    Wait wait(clock, keep_step_unseen(clock, count(*time)));
     const int result = attempt(wait.begin_slice());
     return result == timed_out && wait.slice() > 0 ? 0 : result;
 }
@@ -254,6 +267,7 @@ extern "C" {
 int clock_gettime(::clockid_t clock, ::timespec* time) noexcept {
     const int result = read_machine_clock(clock, time);
     const Nanoseconds unseen = clock == CLOCK_MONOTONIC ? std::exchange(unseen_step, 0) : 0;
+    hidden_step = unseen;
     if (result == 0 && page && !counts_cpu_time(clock)) *time = split(read_clock(clock) - unseen);
     return result;
 }

@@ -4,6 +4,7 @@ CI leaves out the classes whose names end in AtLength.
 """
 
 import json
+import os
 import shutil
 import socket
 import subprocess
@@ -214,7 +215,7 @@ class RightBlame(WithOneWorker):
     def test_workers_get_no_pghostaddr(self):
         command = (
             "--postgres",
-            "postgres://localhost/shop",
+            os.environ["PG"],
             "--",
             "sh",
             "-c",
