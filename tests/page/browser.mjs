@@ -1,5 +1,5 @@
 // A Chromium without a window, driven over a pipe: messages of the DevTools protocol, each ended
-// by a zero byte, on file descriptors 3 (to it) and 4 (from it). Needs nothing but Node 18.
+// by a zero byte, on file descriptors 3 (to it) and 4 (from it). Needs nothing but Node.js.
 
 import {spawn} from "node:child_process";
 import {mkdtempSync, rmSync} from "node:fs";

@@ -2,7 +2,7 @@
 //
 //     node tests/page/page_test.mjs CHROMIUM REPORT.html...
 //
-// Needs Node 18 and a Chromium, and nothing else. Says which test failed and exits with 1.
+// Needs Node.js and a Chromium, and nothing else. Says which test failed and exits with 1.
 
 import {existsSync} from "node:fs";
 import {resolve} from "node:path";

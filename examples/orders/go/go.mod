@@ -1,6 +1,6 @@
 module example/orders
 
-go 1.25.0
+go 1.27.0
 
 require (
 	github.com/jackc/pgx/v5 v5.13.0

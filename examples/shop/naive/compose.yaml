@@ -1,6 +1,6 @@
 # The input of the tutorial. To run it in containers, the image would also need ../requirements.txt.
 x-shop: &shop
-  image: python:3.11
+  image: python:3.15
   working_dir: /shop
   volumes: [".:/shop"]
   environment:

@@ -1,6 +1,6 @@
 module example/worker
 
-go 1.25.0
+go 1.27.0
 
 require (
 	github.com/hibiken/asynq v0.26.0

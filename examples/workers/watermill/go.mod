@@ -1,6 +1,6 @@
 module example/worker
 
-go 1.25.0
+go 1.27.0
 
 require (
 	github.com/ThreeDotsLabs/watermill v1.5.3
