@@ -1,11 +1,12 @@
 # How every file of the project is compiled. The presets choose among these; nothing here depends on
 # the machine, so that the same commit gives the same fingerprints everywhere.
 
-# Older ones stop somewhere in the middle, over C++20.
-if((CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 12)
-        OR (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16))
+# Older compilers lack parts of C++23, and would stop in the middle of the build.
+if((CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+        OR (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 22
+            AND NOT EMSCRIPTEN))
     message(FATAL_ERROR "${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_ID} "
-        "${CMAKE_CXX_COMPILER_VERSION}, which is too old: set CXX to a newer one")
+        "${CMAKE_CXX_COMPILER_VERSION}, which is too old: set CXX to GCC 16 or Clang 22")
 endif()
 
 set(CMAKE_CXX_STANDARD 23)

@@ -7,6 +7,14 @@ target_include_directories(redeliver_static PRIVATE ${PROJECT_SOURCE_DIR})
 # packaging/notices.py reads from the dependency file which libraries are linked in.
 target_link_options(redeliver_static PRIVATE -static -s
     LINKER:--dependency-file=${PROJECT_BINARY_DIR}/redeliver_static.inputs)
+# A libstdc++ that was built for glibc 2.33 or older, as conda-forge's is, has only weak references to these
+# functions. A static link would leave them null, and the first std::thread would throw.
+foreach(function IN ITEMS __pthread_key_create pthread_cond_broadcast pthread_cond_destroy pthread_cond_signal
+        pthread_cond_wait pthread_create pthread_detach pthread_getspecific pthread_join pthread_key_create
+        pthread_key_delete pthread_mutex_lock pthread_mutex_unlock pthread_once pthread_rwlock_rdlock
+        pthread_rwlock_unlock pthread_rwlock_wrlock pthread_setspecific sched_yield)
+    target_link_options(redeliver_static PRIVATE LINKER:--undefined=${function})
+endforeach()
 
 # cli/course_playground.cpp finds the page by this symbol. A compiler would take minutes over so long an array.
 if(REDELIVER_PLAYGROUND)

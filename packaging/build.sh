@@ -92,14 +92,15 @@ pack_dev_deb() {
     rm -r "${tree:?}/usr/bin"
     pack_deb redeliver-dev <<CONTROL
 Section: libdevel
-Depends: libstdc++-12-dev, $(same_release libboost-dev), $(same_release libboost-context-dev),
+Depends: libc6-dev, $(same_release libboost-dev), $(same_release libboost-context-dev),
  $(same_release libfmt-dev), $(same_release nlohmann-json3-dev),
  libxxhash-dev, zlib1g-dev, libsnappy-dev, liblz4-dev, libzstd-dev, libpcre2-dev, libyaml-dev
-Recommends: g++, cmake, make, libgtest-dev
+Recommends: make, libgtest-dev
 Suggests: redeliver (= $version)
 Description: libraries and headers to simulate your own system with redeliver
  Runs your C++ workers and services on a simulated clock and broker. In CMake,
- use find_package(redeliver) and link redeliver::own.
+ use find_package(redeliver) and link redeliver::own. You need GCC 16 and
+ CMake 4.4, which Debian 12 does not have.
 CONTROL
 }
 

@@ -2,7 +2,8 @@
 """Prints the notices of every library in the static program, from Debian's copyright files.
 
 There is no list of libraries to keep up to date. The linker records the files that it read, and Ninja the
-headers that the compiler read. Each of those that is not ours must belong to a package with a copyright file.
+headers that the compiler read. Each of those that is not ours must belong to a package with a copyright file,
+or to GCC, which need not come from Debian.
 """
 
 import argparse
@@ -18,8 +19,15 @@ SOURCE = Path(__file__).resolve().parent.parent
 TARGET = "redeliver_static"
 COMMON_LICENCES = Path("/usr/share/common-licenses")
 INTRODUCTION = """\
-redeliver contains code from the libraries below. These notices are the copyright files of their Debian 12
-packages, and they apply to those libraries only. To get a library's source, run `apt-get source PACKAGE`.
+redeliver contains code from the libraries below. Most of these notices are the copyright files of their
+Debian 12 packages. They apply to those libraries only. To get a package's source, run
+`apt-get source PACKAGE`.
+"""
+GCC = """\
+libstdc++ and libgcc are parts of GCC {version}, Copyright Free Software Foundation, Inc. Their source is at
+https://gcc.gnu.org. They are licensed under the GNU General Public License, version 3, with the following
+exception; see /usr/share/common-licenses/GPL-3 below.
+
 """
 KAFKA = """\
 The names, types and versions of the fields of Kafka's protocol are generated from the message definitions of
@@ -66,12 +74,29 @@ def packages_of(files: Iterable[Path]) -> dict[Path, str]:
     return owners
 
 
-def copyright_files(build: Path, sysroot: Path | None) -> dict[str, Path]:
+def gcc_folder(inputs: set[Path]) -> Path | None:
+    """The folder lib/gcc/TARGET/VERSION of the GCC whose runtime is linked in, unless that GCC is Debian's."""
+    folders = (file.parent for file in inputs if file.name == "libgcc.a" and not packages_of([file]))
+    return next(folders, None)
+
+
+def gcc_notice(folder: Path) -> str:
+    exception = Path(__file__).with_name("gcc_runtime_exception.txt").read_text()
+    return section("Packages: libstdc++ libgcc", GCC.format(version=folder.name) + exception)
+
+
+def is_of_gcc(file: Path, folder: Path) -> bool:
+    """A GCC that you build yourself keeps the C++ library beside lib/gcc, and conda-forge's keeps it inside."""
+    headers = folder.parents[3] / "include/c++" / folder.name
+    return file.is_relative_to(folder) or file.is_relative_to(headers) or file.name == "libstdc++.a"
+
+
+def copyright_files(inputs: set[Path], build: Path, sysroot: Path | None) -> dict[str, Path]:
     # Libraries that were extracted for another processor have no dpkg database. The same package for this
     # machine has the same files, except for the name of the multiarch folder.
     multiarch = f"/{os.uname().machine}-linux-gnu/"
     root_of: dict[Path, Path] = {}
-    for file in inputs_of(build):
+    for file in inputs:
         if sysroot and file.is_relative_to(sysroot):
             root_of[Path(re.sub(r"/\w+-linux-gnu/", multiarch, f"/{file.relative_to(sysroot)}"))] = sysroot
         elif not file.is_relative_to(SOURCE) and not file.is_relative_to(build):
@@ -91,7 +116,11 @@ def main() -> None:
     parser.add_argument("build", type=Path, help=f"the folder in which {TARGET} was built")
     parser.add_argument("--sysroot", type=Path, help="the extracted libraries of a cross build")
     options = parser.parse_args()
-    files = copyright_files(options.build.resolve(), options.sysroot and options.sysroot.resolve())
+    build = options.build.resolve()
+    inputs = inputs_of(build)
+    if gcc := gcc_folder(inputs):
+        inputs = {file for file in inputs if not is_of_gcc(file, gcc)}
+    files = copyright_files(inputs, build, options.sysroot and options.sysroot.resolve())
 
     # The packages of one source share their copyright file.
     packages_by_text: dict[str, list[str]] = {}
@@ -100,6 +129,8 @@ def main() -> None:
             fail(f"no notice for {package}: {file} is missing; reinstall the package")
         packages_by_text.setdefault(file.read_text(errors="replace"), []).append(package)
     notices = "".join(section(f"Packages: {' '.join(each)}", text) for text, each in packages_by_text.items())
+    if gcc:
+        notices += gcc_notice(gcc)
     notices += section("Apache Kafka", KAFKA)
     cache = (options.build / "CMakeCache.txt").read_text()
     if page := re.search(r"^REDELIVER_PLAYGROUND:\w+=(.+)$", cache, re.MULTILINE):

@@ -17,6 +17,8 @@ defaults:
     shell: bash
 env:
   CCACHE_DIR: /var/cache/ccache
+  # Each job installs the compiler again, so its file's date says nothing.
+  CCACHE_COMPILERCHECK: "%compiler% --version"
   # Whether a commit passes must not depend on luck.
   RC_PARAMS: seed=20261130
   # This folder starts empty, so no job trusts a committed record.
@@ -84,6 +86,8 @@ jobs:
     steps:
       - *checkout
       - uses: ./.github/actions/prepare
+        with:
+          all-languages: "true"
       - &judge
         run: ./dev judge "$PART"
         env:
@@ -102,9 +106,6 @@ jobs:
     steps:
       - *checkout
       - uses: ./.github/actions/prepare
-      # Some workers need a newer Go than Debian 12 has.
-      - uses: actions/setup-go@v6
         with:
-          go-version: stable
-          cache: false
+          all-languages: "true"
       - *judge

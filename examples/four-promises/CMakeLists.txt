@@ -1,6 +1,6 @@
 # `./dev test` builds and runs this example. To use it as a project of its own, copy this folder, and
 # point CMAKE_PREFIX_PATH at an installed redeliver (`cmake --install build/release --prefix ...`).
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(four_promises LANGUAGES CXX)
 
 if(PROJECT_IS_TOP_LEVEL)

@@ -1,6 +1,6 @@
 # A project of its own: copy this folder anywhere, and point CMAKE_PREFIX_PATH at where redeliver was
 # installed (`cmake --install build/release --prefix ...`).
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(payments LANGUAGES CXX)
 
 find_package(redeliver 0.1 REQUIRED)

@@ -1,10 +1,11 @@
 # The program `fuzz`, which tests/fuzz/run.sh builds with Clang. This is a project of its own: to keep
 # the build short, it compiles only the parsers, and links all other code from the release build.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(redeliver_fuzz LANGUAGES CXX)
 
 cmake_path(SET root NORMALIZE ${PROJECT_SOURCE_DIR}/../../)
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_CXX_EXTENSIONS OFF)
 find_program(CMAKE_CXX_COMPILER_LAUNCHER ccache)
 include_directories(${root})

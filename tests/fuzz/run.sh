@@ -38,7 +38,7 @@ done
 [[ ${#targets[@]} -gt 0 ]] || targets=("${all[@]}")
 [[ -x $redeliver ]] || usage "there is no release build; run ./dev run first"
 
-readonly packages=(clang-16 libclang-rt-16-dev python3)
+readonly packages=(clang-22 libclang-rt-22-dev)
 if command -v dpkg-query >/dev/null && ! dpkg-query --status "${packages[@]}" >/dev/null 2>&1; then
     [[ $EUID == 0 ]] || usage "some packages are missing; install them with: sudo apt-get install ${packages[*]}"
     apt-get update >/dev/null
@@ -117,7 +117,7 @@ mkdir -p "$build/findings"
 {
     # Libraries that were compiled with older headers would crash the fuzzers.
     ninja -C build/release -j "$jobs" redeliver &&
-        { [[ -e $build/build.ninja ]] || cmake -S "$here" -B "$build" -G Ninja -DCMAKE_CXX_COMPILER=clang++-16; } &&
+        { [[ -e $build/build.ninja ]] || cmake -S "$here" -B "$build" -G Ninja --toolchain "$PWD/cmake/clang.cmake"; } &&
         ninja -C "$build" -j "$jobs"
 } >"$build/build.log" 2>&1 || { cat "$build/build.log" >&2 && exit 1; }
 write_traces

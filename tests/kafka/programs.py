@@ -17,7 +17,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 BUILD = ROOT / "build/kafka"
-COMPILER = [os.environ.get("CXX", "g++"), "-std=c++20", "-O0", "-D_GLIBCXX_ASSERTIONS"]
+COMPILER = [os.environ.get("CXX", "g++"), "-std=c++23", "-O0", "-D_GLIBCXX_ASSERTIONS"]
 # The second compiler of the JVM takes more time than it saves here.
 JVM_OPTIONS = ["-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
 SECONDS_FOR_A_SCRIPT = 120

@@ -53,7 +53,7 @@ CMAKE
 sed --in-place 's|^find_package(redeliver .*|include(../fetch.cmake)|' "$work"/{own-worker,payments}/CMakeLists.txt
 # Both examples are in one project, so the libraries are built once.
 cat >"$work/CMakeLists.txt" <<'CMAKE'
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(shop LANGUAGES CXX)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 add_compile_options(${SHOP_OPTIONS})

@@ -73,7 +73,8 @@ test_npm() {
 # Only Depends may bring in the libraries, so recommended packages are left out.
 test_dev() {
     new_root bare
-    apt_install "/packages/$deb" "/packages/$dev_deb" g++ cmake make libgtest-dev
+    lend_toolchain
+    apt_install "/packages/$deb" "/packages/$dev_deb" binutils make libgtest-dev
     local example
     for example in own-worker payments; do
         quietly as_user cmake -S "/usr/share/redeliver/examples/$example" -B "$example"
@@ -85,7 +86,7 @@ test_dev() {
     # The examples do not include every header, so they cannot show that Depends covers them all.
     grep --recursive --no-filename --only-matching '^#include <[^>]*>' "$root/usr/include/redeliver" |
         grep --invert-match sanitizer/ | sort --unique >"$root/home/user/includes.cpp"
-    quietly as_user g++ -std=c++20 -E includes.cpp -o /dev/null
+    quietly as_user g++ -std=c++23 -E includes.cpp -o /dev/null
 }
 
 test_helpers() {

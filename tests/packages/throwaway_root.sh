@@ -30,13 +30,28 @@ copy_root() {
     install --directory --owner=nobody "$root/home/user"
 }
 
+# lend_toolchain: gives $root the compiler, CMake and Python that a user has. They work only at their original path.
+lend_toolchain() {
+    local tools=$clone/build/toolchain
+    quietly "$clone/packaging/toolchain.sh" "$tools"
+    mkdir -p "$root$clone/build"
+    cp --archive "$tools" "$root$tools"
+    ln --symbolic "$tools"/bin/* "$root/usr/local/bin"
+    # The clone may be in a private folder that the root has too, such as /root.
+    local folder=$tools
+    while [[ $folder ]]; do
+        chmod a+x "$root$folder"
+        folder=${folder%/*}
+    done
+}
+
 # in_root USER:GROUP COMMAND...: the namespaces remove the mount of /proc and end all processes afterwards.
 # The root is moved over /, because the kernel allows no user namespace in a plain chroot.
 in_root() {
     # shellcheck disable=SC2016 # The inner shell expands these.
     unshare --mount --pid --fork --kill-child --mount-proc="$root/proc" \
         sh -c 'mount --rbind "$0" "$0" && cd "$0" && mount --move . / && exec "$@"' "$root" \
-        env --ignore-environment HOME=/home/user DEBIAN_FRONTEND=noninteractive PATH=/usr/sbin:/usr/bin \
+        env --ignore-environment HOME=/home/user DEBIAN_FRONTEND=noninteractive PATH=/usr/local/bin:/usr/sbin:/usr/bin \
         chroot --userspec="$1" . env --chdir=/home/user "${@:2}"
 }
 as_root() { in_root root:root "$@"; }

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Carries out the Containerfile in a bare Debian 12 root, for machines without a container engine. It needs root.
+# Carries out the Containerfile in a bare Debian 12 root, for machines without a container engine. It needs root
+# and micromamba.
 #
 # It knows only the instructions that the file uses. As in a container build, the commands cannot create user
-# namespaces: the kernel refuses them in a chroot.
+# namespaces: the kernel refuses them in a chroot. Afterwards the quick tests run with namespaces allowed.
 set -euo pipefail
 # shellcheck source=tests/packages/throwaway_root.sh
 source "${BASH_SOURCE[0]%/*}/../packages/throwaway_root.sh"
@@ -37,6 +38,11 @@ while read -r instruction rest; do
         copy_root debian-12-container --variant=minbase
         lend_compiler_cache
         ;;
+    'COPY --from='*' /bin/micromamba /usr/local/bin/')
+        cp "$(command -v micromamba)" "$root/usr/local/bin"
+        # This machine may reach conda-forge only through a proxy with its own certificate authority.
+        cp /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs"
+        ;;
     'WORKDIR /'*)
         folder=$rest
         mkdir -p "$root$folder"
@@ -51,3 +57,6 @@ while read -r instruction rest; do
     esac
     echo "$instruction $rest: $((SECONDS - began)) s"
 done <"$clone/Containerfile"
+
+quietly as_root env --chdir="$folder" HOME=/root ./dev test
+echo "./dev test with namespaces allowed: passed"

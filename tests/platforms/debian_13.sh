@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Types the README's two commands in a bare Debian 13 root: first as a user, who installs the packages that ./dev
-# prints, and then as root. Then compares the fingerprints with those of PROGRAM. It needs root.
+# Types the README's two commands in a Debian 13 root that has only the toolchain: first as a user, who installs the
+# packages that ./dev prints, and then as root. Then compares the fingerprints with those of PROGRAM.
+# It needs root and micromamba.
 #
 #   tests/platforms/debian_13.sh PROGRAM
 set -euo pipefail
@@ -10,7 +11,10 @@ source "${BASH_SOURCE[0]%/*}/../packages/throwaway_root.sh"
 
 readonly exit_usage=64 home=$root/home/user
 
-bare_root() { DEBIAN_RELEASE=trixie copy_root debian-13 --variant=apt; }
+bare_root() {
+    DEBIAN_RELEASE=trixie copy_root debian-13 --variant=apt
+    lend_toolchain
+}
 
 # as_new_user ARGUMENT: ./dev must stop with a command that installs what is missing, and then work.
 as_new_user() {

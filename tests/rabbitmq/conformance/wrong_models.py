@@ -15,7 +15,7 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 BUILD = ROOT / "build/rabbitmq/wrong"
 CORE = ROOT / "model/rabbitmq/core"
-COMPILER = ["c++", "-std=c++20", "-O0", "-w", "-ffunction-sections", f"-I{ROOT}"]
+COMPILER = ["c++", "-std=c++23", "-O0", "-w", "-ffunction-sections", f"-I{ROOT}"]
 SERVER = ["bridge/socket_server.cpp", "bridge/served_server.cpp", "model/rabbitmq/wire/*.cpp"]
 SERVER += ["model/protocol.cpp", "model/table.cpp"]
 SERVER += ["model/queue/core/*.cpp", "sim/ensure.cpp", "sim/time.cpp"]
