@@ -75,7 +75,7 @@ def packages_of(files: Iterable[Path]) -> dict[Path, str]:
 
 
 def gcc_folder(inputs: set[Path]) -> Path | None:
-    """The folder lib/gcc/TARGET/VERSION of the GCC whose runtime is linked in, unless that GCC is Debian's."""
+    """The folder lib/gcc/TARGET/VERSION of the GCC whose runtime is linked in, or None for Debian's."""
     folders = (file.parent for file in inputs if file.name == "libgcc.a" and not packages_of([file]))
     return next(folders, None)
 
@@ -86,7 +86,7 @@ def gcc_notice(folder: Path) -> str:
 
 
 def is_of_gcc(file: Path, folder: Path) -> bool:
-    """A GCC that you build yourself keeps the C++ library beside lib/gcc, and conda-forge's keeps it inside."""
+    """A GCC from source keeps the C++ library beside lib/gcc, and conda-forge's keeps it inside."""
     headers = folder.parents[3] / "include/c++" / folder.name
     return file.is_relative_to(folder) or file.is_relative_to(headers) or file.name == "libstdc++.a"
 

@@ -9,7 +9,7 @@ import struct
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any
 
 from brokers import HOST, Broker, Failure
 from codec import Message, request_frame, response_in
@@ -22,8 +22,6 @@ TIMEOUT = 30
 # NOT_LEADER_OR_FOLLOWER, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR and
 # CONCURRENT_TRANSACTIONS.
 NOT_READY = {6, 14, 15, 16, 51}
-
-Result = TypeVar("Result")
 
 
 @dataclass(frozen=True)
@@ -48,7 +46,7 @@ def error_codes(value: object) -> Iterator[int]:
             yield from error_codes(item)
 
 
-def wait_for(what: str, attempt: Callable[[], Result], seconds: float = TIMEOUT) -> Result:
+def wait_for[Result](what: str, attempt: Callable[[], Result], seconds: float = TIMEOUT) -> Result:
     deadline = time.monotonic() + seconds
     while not (result := attempt()):
         if time.monotonic() > deadline:
