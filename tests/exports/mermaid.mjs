@@ -1,35 +1,34 @@
 // mermaid.mjs FILE...: what Mermaid's own parser finds in each, as one JSON object by file.
 // Ends with 1 and the parser's words at the first that it refuses.
 import fs from 'node:fs';
-import { JSDOM } from 'jsdom';
+import { sequence } from '@mermaid-js/diagram-sequence';
+import mermaid from 'mermaid';
 
-const dom = new JSDOM('<!doctype html><body></body>');
-globalThis.window = dom.window;
-globalThis.document = dom.window.document;
-const { default: mermaid } = await import('mermaid');
+/** The keys are Mermaid's ArrowKind. */
+const kinds = { solid: 'request', dotted: 'answer', solid_cross: 'lost request', dotted_cross: 'lost answer',
+                solid_point: 'unknown request', dotted_point: 'unknown answer' };
 
-/** Names of LINETYPE in Mermaid's diagrams/sequence/sequenceDb.ts. */
-const kinds = { 0: 'request', 1: 'answer', 2: 'note', 3: 'lost request', 4: 'lost answer',
-                24: 'unknown request', 25: 'unknown answer' };
+/** As a browser shows it: Mermaid decodes entities only when it draws. */
+const shown = (text) => text.replaceAll(/&#(\d+);/g, (_, code) => String.fromCodePoint(Number(code)));
 
-/** As a browser shows it: Mermaid keeps entities in a form of its own until it draws. */
-const shown = (text) =>
-    text.replaceAll(/ﬂ°°(\d+)¶ß/g, (_, code) => String.fromCodePoint(Number(code)));
+/** A `rect` holds the statements that it highlights. */
+const flattened = (statements) => statements.flatMap((each) => [each, ...flattened(each.statements ?? [])]);
 
 const found = {};
 for (const file of process.argv.slice(2)) {
     const text = fs.readFileSync(file, 'utf8');
     try {
+        // The first call checks the whole file, and only the second returns what is in it.
         await mermaid.parse(text);
-        const { db } = await mermaid.mermaidAPI.getDiagramFromText(text);
+        const { statements, participants } = sequence.parse(text, { config: {} }).model;
         const counts = {};
         const notes = [];
-        for (const { type, message } of db.getMessages()) {
-            const kind = kinds[type] ?? `type ${type}`;
+        for (const statement of flattened(statements)) {
+            const kind = kinds[statement.arrow] ?? statement.arrow ?? statement.kind;
             counts[kind] = (counts[kind] ?? 0) + 1;
-            if (kind === 'note') notes.push(shown(message));
+            if (kind === 'note') notes.push(shown(statement.text));
         }
-        const actors = [...db.getActors().values()].map(({ description }) => shown(description));
+        const actors = participants.map(({ label }) => shown(label));
         found[file] = { characters: text.length, counts, notes, actors };
     } catch (error) {
         console.error(`${file}: ${error.message}`);
