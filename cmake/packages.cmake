@@ -4,7 +4,9 @@
 add_executable(redeliver_static EXCLUDE_FROM_ALL cli/main.cpp cmake/package/fmt.cpp)
 link_hot_code_first(redeliver_static)
 target_include_directories(redeliver_static PRIVATE ${PROJECT_SOURCE_DIR})
-# packaging/notices.py reads from the dependency file which libraries are linked in.
+# packaging/notices.py reads from the dependency file which libraries are linked in. The linker writes only one
+# such file, so CMake must not ask for its own.
+set(CMAKE_LINK_DEPENDS_USE_LINKER OFF)
 target_link_options(redeliver_static PRIVATE -static -s
     LINKER:--dependency-file=${PROJECT_BINARY_DIR}/redeliver_static.inputs)
 # A libstdc++ that was built for glibc 2.33 or older, as conda-forge's is, has only weak references to these

@@ -42,7 +42,8 @@ done
 
 echo "=== a library without a notice is refused"
 mkdir -p "$work/build/packaging" "$work/vendor"
-touch "$work/build/main.cpp" "$work/vendor/unknown.h"
+echo 'int main() {}' >"$work/build/main.cpp"
+touch "$work/vendor/unknown.h"
 # notices.py takes everything in its own clone for ours, and $work is in the clone.
 cp "$clone/packaging/notices.py" "$work/build/packaging"
 cat >"$work/build/build.ninja" <<'NINJA'
@@ -51,7 +52,7 @@ rule compile
   depfile = main.d
   deps = gcc
 rule link
-  command = c++ -shared -Wl,--dependency-file=$out.inputs $in -o $out
+  command = c++ -static -Wl,--dependency-file=$out.inputs $in -o $out
 build main.o: compile main.cpp
 build redeliver_static: link main.o
 NINJA
