@@ -56,6 +56,8 @@ cat >"$work/CMakeLists.txt" <<'CMAKE'
 cmake_minimum_required(VERSION 4.4)
 project(shop LANGUAGES CXX)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+# With the scan, a compile command cannot run by itself.
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 add_compile_options(${SHOP_OPTIONS})
 add_subdirectory(own-worker)
 add_subdirectory(payments)
