@@ -17,13 +17,15 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version: "3.15"
       - name: Install redeliver and the worker's libraries
         run: |
           pip install --no-index --find-links vendor redeliver
           pip install --requirement requirements.txt
+      - name: Allow the namespaces of redeliver's sandbox
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Try one part of the faults
-        # For an application, take the command and the sysctl step from github-application.yml.
+        # For an application, take the command from github-application.yml.
         run: redeliver test --shard "$SHARD" --out shards --seconds 600 --effects-in 'paid:{}' -- python3 worker.py
         env:
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
@@ -44,7 +46,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version: "3.15"
       - name: Install redeliver
         run: pip install --no-index --find-links vendor redeliver
       - uses: actions/download-artifact@v4

@@ -1,4 +1,5 @@
 # Copy this file to .github/workflows/stories.yml, and put the redeliver wheel into vendor/.
+# Stories are simulated, so this job needs no sandbox and no namespaces.
 name: Stories
 on: [push, pull_request]
 permissions:
@@ -12,7 +13,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version: "3.15"
       - name: Install redeliver
         run: pip install --no-index --find-links vendor redeliver
       - name: Run each story with its own faults

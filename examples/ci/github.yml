@@ -12,11 +12,13 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version: "3.15"
       - name: Install redeliver and the worker's libraries
         run: |
           pip install --no-index --find-links vendor redeliver
           pip install --requirement requirements.txt
+      - name: Allow the namespaces of redeliver's sandbox
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Test the worker
         run: redeliver test --out found --seconds 600 --effects-in 'paid:{}' -- python3 worker.py
       - name: Show the findings

@@ -19,8 +19,8 @@ new_root() {
     [[ $1 == bare ]] || options+=("--include=python3-redis,python3-confluent-kafka")
     copy_root "$1" "${options[@]}"
     cp --recursive "$packages" "$root/packages"
-    cp "$clone"/tests/{packages/{use.sh,record_clock.py},workers/secure_worker.py} "$root"
-    chmod -R a+rX "$root"/{packages,use.sh,record_clock.py,secure_worker.py}
+    cp "$clone"/tests/{packages/{use.sh,record_clock.py,without_namespaces.sh},workers/secure_worker.py} "$root"
+    chmod -R a+rX "$root"/{packages,use.sh,record_clock.py,without_namespaces.sh,secure_worker.py}
 }
 
 # use_package PROGRAM_FOLDER EXAMPLES_FOLDER [OPTION]: see use.sh.

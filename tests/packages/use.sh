@@ -24,8 +24,9 @@ seconds_skipped() { echo $(($(sort --numeric-sort clock.txt | tail -n 1) - $(dat
 
 # expect_finding FINDING OPTIONS... -- WORKER...: both examples recover only after a long timeout, which is skipped.
 expect_finding() {
-    rm -rf clock.txt out
-    expect 1 "^$1 " redeliver test --first "${@:2}"
+    rm -rf out
+    : >clock.txt
+    expect 1 "^$1 " redeliver test --first --allow-path clock.txt "${@:2}"
     compgen -G 'out/*/report.html' >/dev/null || fail "the finding $1 has no page"
     (($(seconds_skipped) > 10)) || fail "the worker's clock did not skip ahead:"$'\n'"$(<output.txt)"
     echo "$1 found; the worker's clock skipped $(seconds_skipped) s"
@@ -40,6 +41,14 @@ redis_worker=(python3 /record_clock.py "$examples/quickstart/worker.py" wrong)
 expect_finding TWICE --only killed-before -- "${redis_worker[@]}"
 expect_finding LOST --only killed-late -- python3 /record_clock.py "$examples/quickstart/consumer.py"
 
+# Where namespaces are denied, stories still run. A worker does not start, unless you choose to do without a sandbox.
+: >clock.txt
+expect 0 'as expected' /without_namespaces.sh redeliver run ack-after-work --seeds 1
+expect 64 'user.max_user_namespaces=' /without_namespaces.sh redeliver test -- "${redis_worker[@]}"
+[[ ! -s clock.txt ]] || fail "the worker ran although namespaces are denied"
+expect 1 '^TWICE ' /without_namespaces.sh redeliver test --no-isolation --first --only killed-before -- \
+    "${redis_worker[@]}"
+
 # Host names, TLS and SCRAM need neither root nor the system's OpenSSL.
 REDELIVER_SCRAM_PASSWORD=for-the-test expect_finding TWICE --only killed-before --topic orders \
     --host kafka.test:9093 --host api.payments.test:443 -- python3 /record_clock.py /secure_worker.py \
@@ -48,7 +57,8 @@ REDELIVER_SCRAM_PASSWORD=for-the-test expect_finding TWICE --only killed-before 
 if [[ $extent == --long ]]; then
     expect 0 'as expected' redeliver run
     # Without the preloaded clock, the measurement above must show no skipped time.
-    rm clock.txt
-    expect 1 '^TWICE ' redeliver test --first --only killed-before --real-time -- "${redis_worker[@]}"
+    : >clock.txt
+    expect 1 '^TWICE ' redeliver test --first --only killed-before --real-time --allow-path clock.txt -- \
+        "${redis_worker[@]}"
     (($(seconds_skipped) <= 0)) || fail "the worker's clock skipped ahead in spite of --real-time"
 fi

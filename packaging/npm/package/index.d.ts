@@ -28,6 +28,9 @@ export const programPath: string;
  * Runs `redeliver test` with these arguments, and rejects with WorkerTestError unless the worker passes.
  * The event loop keeps running. Return or await the promise, or the test passes without a result.
  *
+ * The worker runs in a sandbox: its file writes are private, and it reaches a mock server only with
+ * `--allow-port`. If the machine denies user namespaces, the error has exit code 64 and shows the fix.
+ *
  * @example
  * test("worker", ({signal}) => checkWorkerAsync(["--", "node", "worker.js"], {signal}), 600_000);
  */

@@ -60,6 +60,9 @@ def check_worker(
 
     `cwd` is the working directory of the run, and `env` adds to its environment. Each call writes its
     results into a new folder inside `out`.
+
+    The worker runs in a sandbox: its file writes are private, and it reaches a mock server only with
+    `--allow-port`. If the machine denies user namespaces, the error has exit code 64 and shows the fix.
     """
     __tracebackhide__ = True  # pytest then shows the caller's line.
     if isinstance(args, (str, bytes)) or not all(isinstance(arg, (str, os.PathLike)) for arg in args):

@@ -14,7 +14,7 @@ tarballs=("$(realpath "$1")"/redeliver-*-linux-"$(node --print process.arch)".tg
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
-cp "$here"/{package.json,package-lock.json,helper.test.mjs} .
+cp "$here"/{package.json,package-lock.json,helper.test.mjs,../without_namespaces.sh} .
 options=(--loglevel=error --no-audit --no-fund --ignore-scripts --prefer-offline --no-save)
 [[ $# == 1 ]] || options+=(--omit=dev)
 npm install "${options[@]}" "${tarballs[0]}"

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import {spawn, spawnSync} from "node:child_process";
 import {once} from "node:events";
 import fs from "node:fs";
+import net from "node:net";
 import path from "node:path";
 import {test} from "node:test";
 import {setTimeout as sleep} from "node:timers/promises";
@@ -120,6 +121,42 @@ for (const name of Object.keys(runners)) {
 test("Jest lets a correct worker run past its timeout, and Vitest fails the test", slow, () => {
     assert.equal(runUnder("Jest", correct, "--testTimeout=50").status, 0);
     assert.match(runUnder("Vitest", correct, "--testTimeout=50").output, /Test timed out/);
+});
+
+// The arguments for a correct worker that first runs this code.
+function after(code, ...options) {
+    fs.writeFileSync("first.cjs", code);
+    return [...quick, ...options, "--", "node", "--require", "./first.cjs", worker];
+}
+
+for (const helper of ["checkWorker", "checkWorkerAsync"]) {
+    test(`${helper}: denied namespaces fail with the fix`, () => {
+        const args = after('require("fs").writeFileSync("started", "")');
+        fs.writeFileSync("denied.mjs", `${importHelper} await ${helper}(${JSON.stringify(args)});`);
+        const run = spawnSync("./without_namespaces.sh", [process.execPath, "denied.mjs"], {env, encoding: "utf8"});
+        assert.equal(run.status, 1, run.stderr);
+        assert.match(run.stderr, /\(exit code 64\)[^]*user\.max_user_namespaces=/);
+        assert.ok(!fs.existsSync("started"));
+    });
+}
+
+test("the writes of a worker are private", () => {
+    fs.writeFileSync("orders.txt", "real");
+    checkWorker(after('require("fs").writeFileSync("orders.txt", "")'));
+    assert.equal(fs.readFileSync("orders.txt", "utf8"), "real");
+});
+
+test("async: a mock server is reached only with --allow-port", async (t) => {
+    let calls = 0;
+    const mock = net.createServer((socket) => socket.on("error", () => {}).end(`${++calls}`));
+    t.after(() => mock.close());
+    await once(mock.listen(0, "127.0.0.1"), "listening");
+    const {port} = mock.address();
+    const call = `require("net").connect(${port}, "127.0.0.1").resume()`;
+    await assert.rejects(checkWorkerAsync(after(call)), new RegExp(`--allow-port\\s+${port}`));
+    assert.equal(calls, 0);
+    await checkWorkerAsync(after(call, "--allow-port", `${port}`));
+    assert.ok(calls > 0);
 });
 
 test("a run without faults fails", () => {

@@ -15,7 +15,7 @@ wheels=("$PACKAGE_FOLDER"/redeliver-*_"$(uname -m)".whl)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
-cp "$here"/test_*.py "$here/pytest.ini" .
+cp "$here"/test_*.py "$here/pytest.ini" "$here/../without_namespaces.sh" .
 python3 -m venv venv
 install() { venv/bin/pip install --quiet --disable-pip-version-check "$@"; }
 install --requirement "$here/requirements.txt" "${wheels[0]}"

@@ -5,6 +5,7 @@ import json
 import os
 import re
 import signal
+import socket
 import subprocess
 import sys
 import time
@@ -15,6 +16,7 @@ import pytest
 from redeliver import WorkerTestError, check_worker, program_path
 
 QUICK = ["--only", "killed-after", "--messages", "1", "--workers", "1"]
+WITHOUT_NAMESPACES = Path(__file__).with_name("without_namespaces.sh")
 
 
 def python(*args):
@@ -51,6 +53,11 @@ def endless(worker):
     return ["--random", "10000", "--jobs", "1", "--", *worker]
 
 
+def after(code, worker):
+    """The command of a worker that first runs this Python code."""
+    return [sys.executable, "-c", f"{code}; import runpy; runpy.run_path({worker[1]!r}, run_name='__main__')"]
+
+
 def write_test(args):
     Path("test_it.py").write_text(
         f"from redeliver import check_worker\ndef test_it(): check_worker({args!r})\n"
@@ -75,6 +82,33 @@ def test_correct_workers_pass_in_parallel_with_their_own_folders(worker):
     with ThreadPoolExecutor() as pool:
         list(pool.map(check_worker, [[*QUICK, "--", *worker]] * 2))
     assert len(list(Path("out").glob("test-*/junit.xml"))) == 2
+
+
+def test_denied_namespaces_fail_pytest_with_the_fix(worker):
+    write_test([*QUICK, "--", *after("open('started', 'w')", worker)])
+    command = [WITHOUT_NAMESPACES, sys.executable, "-m", "pytest", "test_it.py"]
+    run = subprocess.run(command, capture_output=True, text=True)
+    assert run.returncode == 1
+    assert re.search(r"(?s)\(exit code 64\).*user\.max_user_namespaces=", run.stdout), run.stdout
+    assert not Path("started").exists()
+
+
+def test_the_writes_of_a_worker_are_private(worker):
+    Path("orders.txt").write_text("real")
+    check_worker([*QUICK, "--", *after("open('orders.txt', 'w')", worker)])
+    assert Path("orders.txt").read_text() == "real"
+
+
+def test_a_mock_server_is_reached_only_with_allow_port(worker):
+    with socket.create_server(("127.0.0.1", 0)) as mock:
+        mock.setblocking(False)
+        port = mock.getsockname()[1]
+        caller = after(f"import socket; socket.create_connection(('127.0.0.1', {port}))", worker)
+        assert f"--allow-port {port}" in re.sub(r"\s+", " ", str(failure_of([*QUICK, "--", *caller])))
+        with pytest.raises(BlockingIOError):
+            mock.accept()
+        check_worker([*QUICK, "--allow-port", str(port), "--", *caller])
+        mock.accept()[0].close()
 
 
 def test_a_run_without_faults_fails(worker):
