@@ -41,6 +41,7 @@ cd "$scratch/backend"
 npm ci --silent --no-audit --no-fund >npm.log 2>&1 || fail "npm ci: $(<npm.log)"
 start_postgres
 
-judge naive 1 STUCK --case killed-worker.json
+# The case reads the database by itself, so it gets no private copy.
+judge naive 1 STUCK --case killed-worker.json --allow-port "${postgres##*:}"
 judge repaired 0 faults --only killed-after --message 'id=1000{n} text=hello' \
     --postgres "$postgres/repaired" --effects 'select message_id from replies'
