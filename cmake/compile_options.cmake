@@ -87,4 +87,8 @@ if(REDELIVER_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
         ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1
         CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
         ${REDELIVER_CCACHE})
+    # ccache does not recognise GCC behind a script named c++, and then minds the dates of a precompiled header's files.
+    if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+        list(INSERT CMAKE_CXX_COMPILER_LAUNCHER -1 CCACHE_COMPILERTYPE=gcc)
+    endif()
 endif()
