@@ -23,7 +23,13 @@ from pathlib import Path
 
 # What matters of how the build compiles. Libraries are Debian's, so they need no paths; examples include what
 # the build offers to programs.
-COMPILE = ["-std=c++20", "-I.", "-Ibuild/release/include"]
+COMPILE = ["-std=c++23", "-I.", "-Ibuild/release/include"]
+
+
+def gcc_folder() -> Path:
+    """By itself, clang-tidy would read the C++ library of Debian's GCC, which is too old."""
+    found = subprocess.check_output(["g++", "-print-file-name=crtbegin.o"], encoding="utf-8")
+    return Path(found.strip()).resolve().parent
 
 
 def read_by(files: list[Path]) -> list[Path]:
@@ -53,7 +59,7 @@ def judge(clang_tidy: str, files: list[Path]) -> str:
         only = json.dumps([{"name": str(file)} for file in files])
         options = ["--quiet", "--config-file=.clang-tidy", f"--line-filter={only}"]
         done = subprocess.run(
-            [clang_tidy, *options, room.name, "--", *COMPILE],
+            [clang_tidy, *options, room.name, "--", *COMPILE, f"--gcc-install-dir={gcc_folder()}"],
             capture_output=True,
             check=False,
             encoding="utf-8",
