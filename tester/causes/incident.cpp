@@ -206,6 +206,10 @@ Actions Incident::find_repeated() const {
         if (runs.size() > keys * std::max<std::size_t>(1, those_of(baseline_, is_alike).size()))
             found.push_back(runs.back());
     }
+    // A call that the stub has dropped by its idempotency key is not the one to fix.
+    std::ranges::stable_partition(found, [](const Action* each) {
+        return !each->is(Action::Kind::call) || !each->event->changed_nothing;
+    });
     // A request that has made a second order rightly gets a second job, which may even end first.
     std::ranges::stable_partition(found, [](const Action* each) { return !each->traits.is_job; });
     // A job's own row is written at each attempt, and may differ only because of the copy.

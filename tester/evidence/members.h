@@ -132,6 +132,7 @@ void members(Of<Event> /*type*/, auto& io, auto& it) {
     io("server", it.server);
     io.data("request", it.request);
     io.data("reply", it.reply);
+    io("changed_nothing", it.changed_nothing);
     io.page("tables", it.tables);
     io("broker_time_us", it.broker_time);
     io("connection", it.connection);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "tester/durations.h"
+#include "tester/servers/http_stub.h"
 
 namespace redeliver::tester {
 
@@ -45,8 +46,10 @@ void Timeline::add_request(Event& event, ConnectionId id) const {
     const model::Request* const request =
         connection.state == State::reading ? connection.server->request(id) : &connection.request;
     if (request) event.request = line_of(*request);
-    if (connection.state == State::answered && !event.fault)
-        event.reply = line_of(connection.reply);
+    event.secret_headers = secret_headers_at(*connection.server, id);
+    if (connection.state != State::answered || event.fault) return;
+    event.reply = line_of(connection.reply);
+    event.changed_nothing = !connection.reply.changed_data;
 }
 
 void Timeline::log_jump(Milliseconds time) {
