@@ -255,6 +255,14 @@ ExitCode review(const ReviewOptions& typed, Streams& streams) {
         const bool asks = can_ask(options);
         tester::Result result = asks ? judge_in_dialog(test, run, streams) : judge_again(test, run);
         if (!asks) explain_how_to_accept(test, result);
+        const auto is_masked = [](const std::string* command) {
+            return tester::with_secrets_as_stars(*command) != *command;
+        };
+        if (!result.campaign.value().findings.empty() &&
+            std::ranges::any_of(commands_of(run.setup), is_masked))
+            result.summary.notes.emplace_back(
+                "the cases do not have the secrets in your commands: for a replay, add the worker "
+                "file, or put those secrets back");
         streams.typed = run.typed;
         return report_review(test, result, streams);
     } catch (const std::out_of_range&) {

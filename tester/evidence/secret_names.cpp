@@ -210,6 +210,15 @@ std::vector<FoundSecret> secrets_in_variable(std::string_view name, std::string_
 }
 
 bool looks_random(std::string_view text) {
+    // A JWT or a key in base64 has dots or slashes between long parts. A path starts with one.
+    if (text.find_first_of("./") != std::string_view::npos) {
+        constexpr std::size_t long_part = 16;
+        const std::vector<std::string_view> parts = words_in(text, "-_=+");
+        return text.find_first_of("./") > 0 && text.find_first_of(" :") == std::string_view::npos &&
+               std::ranges::any_of(parts, [](std::string_view part) {
+                   return part.size() >= long_part && looks_random(part);
+               });
+    }
     constexpr std::size_t shortest = 8;
     constexpr int fewest_changes = 3;
     if (text.size() < shortest) return false;

@@ -199,6 +199,7 @@ void Secrets::learn_from(const Record& record) {
     for (const Event& event : record.events) {
         learn("", event.request);
         learn("", event.reply);
+        for (const auto& [name, value] : event.secret_headers) learn(name, value);
         if (event.server == "HTTP") learn_from_path(event.request, record);
         if (event.server != "Redis") continue;
         // As in `HSET account password x`.

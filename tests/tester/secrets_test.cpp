@@ -41,6 +41,21 @@ TEST(Secrets, OnlySomeNamesOfVariablesMakeOne) {
     }
 }
 
+TEST(Secrets, ARandomValueIsOneUnderAnyName) {
+    for (const std::string value :
+         {"k9x2m4q7z", "eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiIxMjM0NTY3ODkwIn0.dozjgNryP4J3jVmNHl0w5N",
+          "SG.x7Kq2mVb9TzLw4Rn8YcPdA.p3", "u8/Jq2mVb9TzLw4Rn8YcPdA+f/3Q=="}) {
+        Secrets secrets;
+        secrets.add_variable("SETTING", value);
+        EXPECT_EQ(secrets.masked(value), "{secret-SETTING}");
+    }
+    for (const std::string value : {"/tmp/k9x2m4q7z1b3d5f7h9", "en_US.UTF-8", "orders-v2"}) {
+        Secrets secrets;
+        secrets.add_variable("SETTING", value);
+        EXPECT_EQ(secrets.masked(value), value);
+    }
+}
+
 TEST(Secrets, AreMaskedInEachEscapeAndEncoding) {
     Secrets secrets;
     secrets.add_variable("TOKEN", "p&q \"é/it's_end");
