@@ -65,9 +65,7 @@ JournalHeader read_header(const std::string& line, const std::string& path) {
         throw UsageError(
             fmt::format("{}: this is no journal: its first line has no '{}'", path, key));
     };
-    // Older versions have the same header. They are refused later, with the name of their build.
-    if (const std::string& found = member("journal").text;
-        found != "1" && found != "2" && found != std::to_string(journal_version))
+    if (member("journal").text != std::to_string(journal_version))
         throw UsageError(fmt::format("{}: found a journal of version {}, allowed is {}", path,
                                      describe(member("journal")), journal_version));
     JournalHeader header{.build = member("build").text, .stories = member("stories").text};

@@ -118,8 +118,7 @@ TestOptions present_options(const ReviewOptions& typed, const fs::path& folder,
                            .accepted = typed.accepted ? typed.accepted : present(run.accept_file),
                            .folder = typed.out.value_or(folder),
                            .is_json = typed.is_json,
-                           .is_verbose = typed.is_verbose,
-                           .fault_generation = run.fault_generation};
+                           .is_verbose = typed.is_verbose};
     if (!options.accepted) options.known = std::move(listed);
     return options;
 }

@@ -19,6 +19,7 @@
 #include "scenarios/json/printable.h"
 #include "sim/ascii.h"
 #include "tester/campaign/result/findings_to_accept.h"
+#include "tester/checks/accept_migration.h"
 #include "tester/endings/best_effort.h"
 #include "tester/endings/questions.h"
 #include "tester/endings/values.h"
@@ -71,7 +72,7 @@ ReviewDialog::Reply ReviewDialog::ask(const std::string& prompt) {
     return Reply::skip;
 }
 
-/// Appends to the --accept file. Preserves its existing lines, comments and line endings, and
+/// Appends to the --accept file. Migrates its existing lines, keeps comments and line endings, and
 /// writes through a symlink instead of replacing it.
 void ReviewDialog::append(const std::string& lines) const {
     namespace fs = std::filesystem;
@@ -79,7 +80,7 @@ void ReviewDialog::append(const std::string& lines) const {
     const fs::file_status before = fs::status(path);
     std::string text =
         fs::exists(before)
-            ? read_file(path)
+            ? tester::migrated_accept_file(read_file(path))
             : fmt::format("# Answers and accepted findings for redeliver test.\nversion {}\n",
                           tester::accept_file_version);
     const std::string line_end = text.find("\r\n") == std::string::npos ? "\n" : "\r\n";

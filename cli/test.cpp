@@ -263,8 +263,7 @@ private:
         }
         const tester::KnownBreaches all =
             accepting_everything(campaign, result_.setup.is_application());
-        write_file(std::filesystem::absolute(*options_.accepted),
-                   all.proposed_text(options_.fault_generation));
+        write_file(std::filesystem::absolute(*options_.accepted), all.proposed_text());
         words_.notes.push_back(fmt::format(
             "wrote {} to {}: the next run accepts these violations",
             reports::counted(all.size(), result_.setup.is_application() ? "item" : "line"),

@@ -31,7 +31,6 @@ std::map<std::string, std::string> option_checksums(const TestOptions& options) 
             if (const auto value = option.field.get(options))
                 values[std::string(option.flag.empty() ? option.key : option.flag)] = print(*value);
     values["--accept"] = options.known.text();
-    values["kinds of fault"] = std::to_string(options.fault_generation);
     if (options.setup.definitions) values["--definitions"] = options.definitions_text;
     if (options.setup.answers) values["--answers"] = read_file(*options.setup.answers);
     for (auto& [name, value] : values)

@@ -1,7 +1,6 @@
 # `cmake --install` gives the binary, the libraries, their headers under include/redeliver/<layer>/,
-# and the package that find_package(redeliver) reads. Programs include some headers by other paths:
-# those that they had before, and the short ones of a system of one's own. There lies a header that
-# leads on. A project that this one is part of has the same includes and targets, and installs none.
+# and the package that find_package(redeliver) reads. The headers for a system of one's own also have
+# short paths. A project that this one is part of has the same includes and targets, and installs none.
 
 include(CMakePackageConfigHelpers)
 include(GNUInstallDirs)
@@ -42,22 +41,6 @@ foreach(header IN LISTS short_headers)
     file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/include/redeliver/${header}
         CONTENT "#pragma once\n#include <redeliver/cli/own/${header}>\n" @ONLY)
 endforeach()
-if(PROJECT_IS_TOP_LEVEL)
-    # Here include/redeliver links to the source folders, so nothing may be written there.
-    set(moved_headers_folder ${PROJECT_BINARY_DIR}/moved_headers)
-else()
-    set(moved_headers_folder ${PROJECT_BINARY_DIR}/include/redeliver)
-endif()
-file(STRINGS ${PROJECT_SOURCE_DIR}/cmake/moved_headers.txt moved_headers)
-set_property(DIRECTORY APPEND PROPERTY
-    CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/cmake/moved_headers.txt)
-foreach(moved IN LISTS moved_headers)
-    string(REPLACE " " ";" moved "${moved}")
-    list(GET moved 0 before)
-    list(GET moved 1 now)
-    file(CONFIGURE OUTPUT ${moved_headers_folder}/${before}
-        CONTENT "#pragma once\n#include <redeliver/${now}>\n" @ONLY)
-endforeach()
 if(NOT PROJECT_IS_TOP_LEVEL)
     return()
 endif()
@@ -76,8 +59,6 @@ install(CODE "
     set(FROM [==[${PROJECT_SOURCE_DIR}]==])
     set(TO \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_INCLUDEDIR}/redeliver\")
     include([==[${copy_headers}]==])")
-install(DIRECTORY ${moved_headers_folder}/
-    DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/redeliver)
 install(TARGETS redeliver_everything redeliver_own redeliver_fibers EXPORT redeliverTargets)
 if(TARGET redeliver)
     install(TARGETS redeliver)
@@ -89,7 +70,7 @@ set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/redeliver)
 configure_package_config_file(${PROJECT_SOURCE_DIR}/cmake/redeliverConfig.cmake.in
     ${PROJECT_BINARY_DIR}/redeliverConfig.cmake
     INSTALL_DESTINATION ${package_folder})
-# A release keeps what earlier ones offered, so 0.4 satisfies a request for 0.1.
+# The manual and the examples ask for version 0.1.
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/redeliverConfigVersion.cmake
     COMPATIBILITY SameMajorVersion)
 install(EXPORT redeliverTargets NAMESPACE redeliver:: DESTINATION ${package_folder})

@@ -65,9 +65,9 @@ struct Request {
     /// The request's name as a step in tables, case files and --accept files: `XACK`, `POST
     /// /charges`.
     std::string name = {};
-    /// Other names that fault plans, case files and --accept files may use for this step: its names
-    /// in earlier releases, and, for a batch, the names of the steps in the batch.
-    std::vector<std::string> former_names = {};
+    /// For a batch: the names of its parts. Fault plans, cases and --accept files may use each of
+    /// them for this step.
+    std::vector<std::string> batch_names = {};
     /// What the request acts on, such as the key of a Redis command. It may be empty.
     std::string target = {};
     /// The words that identify the kind of request, such as a command name or an SQL text. The

@@ -151,15 +151,7 @@ struct WorkerFault {
     /// Whether the fault is tried without `--with`. Set it if a correct worker with an ordinary
     /// configuration survives the fault.
     bool is_default = true;
-    /// New faults are added in numbered generations, and this is the fault's generation. The
-    /// version of an --accept file implies a generation, and a test with that file skips newer
-    /// faults unless the user names them. Commit 41af4f6 had generation 1, afdbe1a had 2, 6a69ffc9
-    /// had 3, and 4b986740 had 4. The Kafka, RabbitMQ and SQS faults of afdbe1a count as generation
-    /// 1, because no older file could name those brokers.
-    int generation = 1;
 };
-
-inline constexpr int newest_fault_generation = 7;
 
 /// A fault for any broker: its connections drop all traffic but stay open. Pass true for
 /// `is_default` only if the broker's clients have heartbeats or timeouts by default.
@@ -172,8 +164,7 @@ constexpr WorkerFault silent_connection(bool is_default) {
             .if_executed = WorkerFault::IfExecuted::fires,
             .needs = WorkerFault::Needs::messages,
             .needs_clock = true,
-            .is_default = is_default,
-            .generation = 3};
+            .is_default = is_default};
 }
 
 /// A fault that breaks the connections, and breaks them again while the client recovers. Use it for
@@ -188,8 +179,7 @@ inline constexpr WorkerFault break_during_recovery = {
         },
     .site = WorkerFault::Site::none,
     .needs = WorkerFault::Needs::consumers,
-    .needs_clock = true,
-    .generation = 3};
+    .needs_clock = true};
 
 /// A `WorkerFault::before` that injects the server's fault and then executes the request. The
 /// worker may see an error.

@@ -17,6 +17,7 @@ add_folder_library(tester
         campaign/horizon/horizon.cpp
         campaign/horizon/shared_wait.cpp
         campaign/horizon/trial_progress.cpp
+        campaign/case_replay.cpp
         campaign/operation_runs.cpp
         campaign/planning/backlog_plan.cpp
         campaign/planning/baseline.cpp
@@ -71,12 +72,15 @@ add_folder_library(tester
         causes/step_labels.cpp
         causes/writing.cpp
         checks/accept_line.cpp
+        checks/accept_migration.cpp
         checks/accepted_endings.cpp
         checks/accepted_findings.cpp
         checks/answers.cpp
         checks/checks.cpp
         checks/fault_pattern.cpp
         checks/known.cpp
+        checks/renamed_steps.cpp
+        checks/step_pattern.cpp
         checks/limits.cpp
         compose/addresses.cpp
         compose/assignments.cpp
@@ -150,9 +154,9 @@ add_folder_library(tester
         endings/stale_keys.cpp
         endings/text_pattern.cpp
         endings/values.cpp
+        evidence/evidence_migration.cpp
         evidence/evidence_reader.cpp
         evidence/evidence_writer.cpp
-        evidence/older_steps.cpp
         evidence/secret_names.cpp
         evidence/secrets.cpp
         evidence/text_replacer.cpp
@@ -266,8 +270,10 @@ add_folder_library(tester
         topology/application.cpp
         topology/built_in.cpp
         topology/case.cpp
+        topology/case_migration.cpp
         topology/env_file.cpp
         topology/fault_choice.cpp
+        topology/file_version.cpp
         topology/given_secrets.cpp
         topology/hosts.cpp
         topology/option_table.cpp

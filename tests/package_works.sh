@@ -26,7 +26,7 @@ for example in own-worker payments; do
         -D CMAKE_PREFIX_PATH="$work/prefix" -D CMAKE_BUILD_TYPE=Release
     cmake --build "$work/$example/build"
 done
-"$work/own-worker/build/own-worker"
+(cd "$work/own-worker/build" && ./own-worker)
 (cd "$work/payments/build" && ./payments_test && ./payments run && ./payments explore --only crash &&
     ./payments list --settings)
 

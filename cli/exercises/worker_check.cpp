@@ -142,7 +142,7 @@ std::optional<TestRun> run_test_of(const Answer& answer, const WorkerCheck& chec
         const std::string client = client_file(*answer.language);
         jail.files = {{client, std::string(code_file(client))},
                       {answer.file, answer.text},
-                      {"accept.txt", fmt::format("version 2\n{}\n", check.accept)}};
+                      {"accept.txt", check.accept + "\n"}};
         jail.shown[WorkLog::inside] = log.path();
         jail.environment["REDELIVER_WORK_LOG"] = WorkLog::inside;
         tester::Printed printed = run_in_jail(jail, [&] {

@@ -6,4 +6,4 @@ project(own-worker LANGUAGES CXX)
 find_package(redeliver 0.1 REQUIRED)
 
 add_executable(own-worker main.cpp)
-target_link_libraries(own-worker PRIVATE redeliver::scenarios)
+target_link_libraries(own-worker PRIVATE redeliver::own)

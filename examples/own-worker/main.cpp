@@ -1,59 +1,59 @@
-// A worker of one's own, a promise of one's own, and the crash that tells right from wrong.
-#include <redeliver/properties/promise.h>
-#include <redeliver/scenarios/own_world.h>
+// The smallest test of your own worker: one promise, and the crash that tells right from wrong.
+#include <redeliver/redeliver.h>
 
 #include <cstdio>
-#include <set>
+#include <string>
 
-using namespace redeliver;
 using namespace std::chrono_literals;
-using Mailed = scenarios::OwnStep<0>;  // What our worker reports: a mail about an order has left.
 
-struct EveryOrderIsMailed final : properties::Promise {
-    EveryOrderIsMailed()
-        : Promise({"every_order_is_mailed", "Every order in the stream is mailed.",
-                   sim::kinds_of<model::Added, Mailed>, properties::PromiseCard::About::the_end},
-                  {}) {}
-    void observe(const sim::Step& step) override {
-        matters();
-        if (step.as<model::Added>()) unmailed.insert(step.subject);
-        if (step.as<Mailed>()) unmailed.erase(step.subject);
-    }
-    void settle() override {
-        for (const sim::Subject order : unmailed) owed(order, "was never mailed");
-    }
-    void clear() override { unmailed.clear(); }
-    std::set<sim::Subject> unmailed;
+// What the worker reports: the mail about an order has left.
+struct Mailed {
+    std::string order;
 };
 
-enum class Acknowledge { before_mail, after_mail };
-void run_mailer(sim::Process& self, model::RedisService& redis, Acknowledge when) {
-    scenarios::BrokerClient group(self, redis, 1s);
-    while (!group.create_group().arrived()) self.sleep_for(100ms);
-    while (true) {
-        auto batch = group.read_own("mailer", {}, 10);  // What we had when we died comes first.
-        if (batch.arrived() && batch->entries.empty()) batch = group.read_new("mailer", 10, 1s);
-        if (!batch.arrived()) continue;
-        for (const auto& entry : batch->entries) {
-            const auto order = scenarios::run_in(entry);
-            if (when == Acknowledge::before_mail) group.acknowledge(order, entry.id);
-            self.work(model::number(model::Operation::work), order, 20ms);
-            self.record(order, Mailed{});
-            if (when == Acknowledge::after_mail) group.acknowledge(order, entry.id);
+struct Mailer : redeliver::System {
+    redeliver::Redis redis{*this};
+    redeliver::Duration idle_threshold = setting("idle_threshold", 60s);
+    std::string acknowledge = setting("acknowledge", "after_mail", {"after_mail", "before_mail"},
+                                      {.mistakes = {"before_mail"}});
+
+    Mailer() {
+        for (const char* const order : {"o-1", "o-2", "o-3"})
+            redis.publish("orders", {{"order", order}});
+        actor("mailer", [this] { send_mails(); });
+        at_least_once<Mailed>();
+    }
+
+    void send_mails() {
+        redeliver::RedisClient client = redis.client();
+        const redeliver::Group group{"orders"};
+        while (!client.create(group).arrived()) {}
+        while (true) {
+            // What the worker held when it crashed comes first.
+            auto orders = client.claim(group, "mailer", idle_threshold);
+            if (!orders.arrived() || orders->empty()) orders = client.read(group, "mailer");
+            if (!orders.arrived()) continue;
+            for (const redeliver::Entry& entry : orders.value()) {
+                if (acknowledge == "before_mail") client.acknowledge(group, entry);
+                record(Mailed{std::string(entry["order"])});
+                if (acknowledge == "after_mail") client.acknowledge(group, entry);
+            }
         }
     }
-}
+};
 
-properties::Verdict trial(std::uint64_t seed, Acknowledge when) {
-    scenarios::OwnWorld own(seed);
-    own.add_publisher(5, 50ms);
-    own.add_actor("mailer", [&](sim::Process& self) { run_mailer(self, own.redis(), when); });
-    own.add_fault({sim::AtInstant{own.draw_instant(500ms)}, sim::Crash{}, "mailer"});
-    return own.judge(std::make_unique<EveryOrderIsMailed>(), 1min);
+// Without the faults in which Redis itself loses orders, which no worker can prevent.
+redeliver::CheckResult check_with(const std::string& setting) {
+    return redeliver::check<Mailer>()
+        .set(setting)
+        .every_single_fault()
+        .without("lose_server")
+        .without("fail_over_server")
+        .run();
 }
 
 int main() {
-    const auto loss = scenarios::first_violation(100, trial, Acknowledge::before_mail);
-    if (!loss || scenarios::first_violation(100, trial, Acknowledge::after_mail)) return 1;
-    std::puts(text(*loss).c_str());
+    const redeliver::CheckResult wrong = check_with("acknowledge=before_mail");
+    std::puts(wrong.text.c_str());
+    return !wrong.holds && check_with("acknowledge=after_mail").holds ? 0 : 1;
 }

@@ -20,7 +20,8 @@ using scenarios::json::Value;
 /// into one page.
 constexpr std::size_t most_combinations = 24;
 constexpr std::size_t most_slider_values = 24;
-/// The newest format version of lesson files, and of course.json.
+/// The newest format version of lesson files, and of course.json. Each version only added members,
+/// so no file needs a migration.
 constexpr std::uint32_t newest_version = 3;
 constexpr std::array<std::string_view, 3> processes_with_code = {"worker", "gateway", "relay"};
 
@@ -81,11 +82,11 @@ void read_predict(Section& section, Lesson::Predict& predict) {
     predict.explanation = section.text("explanation");
 }
 
-void read_watch(Section& section, Lesson& lesson, std::uint32_t version) {
+void read_watch(Section& section, Lesson& lesson) {
     if (!lesson.goal) lesson.watch_text = section.text("text");
     section.in.text_list("tables");
     lesson.hidden_nodes = section.in.text_list("hide");
-    if (version > 2) lesson.shown_code = section.in.text_list("code");
+    lesson.shown_code = section.in.text_list("code");
     for (const std::string& name : lesson.shown_code)
         if (std::ranges::count(processes_with_code, name) == 0)
             section.in.reject(
@@ -193,7 +194,7 @@ Lesson read_lesson(std::string_view text, const std::string& file) {
     lesson.file = file;
     lesson.document = scenarios::json::parse(text, file);
     Section top(file, lesson.document);
-    if (lesson.document.find("lesson") == nullptr)
+    if (lesson.document.find("lesson") == nullptr && lesson.document.find("watch") == nullptr)
         top.in.reject("", "key 'lesson' is missing, so this is no lesson file");
     std::uint32_t version = 0;
     top.in.number("lesson", version, {1, newest_version});
@@ -208,7 +209,7 @@ Lesson read_lesson(std::string_view text, const std::string& file) {
         top.in.reject("breaks",
                       fmt::format("found '{}', allowed is one of 'promises'", *lesson.breaks));
     top.in.boolean("counts_as_twice", lesson.is_break_a_duplicate);
-    const bool is_challenge = version > 2 && lesson.document.find("goal") != nullptr;
+    const bool is_challenge = lesson.document.find("goal") != nullptr;
     if (is_challenge) {
         top.object("goal", [&](Section& section) { read_goal(section, lesson); });
     } else {
@@ -216,7 +217,7 @@ Lesson read_lesson(std::string_view text, const std::string& file) {
         top.object("predict", [&](Section& section) { read_predict(section, lesson.predict); });
         top.object("prove", [&](Section& section) { read_prove(section, lesson); });
     }
-    top.object("watch", [&](Section& section) { read_watch(section, lesson, version); });
+    top.object("watch", [&](Section& section) { read_watch(section, lesson); });
     top.object("break", [&](Section& section) { read_break(section, lesson); });
     if (lesson.shown_code.empty()) {
         const bool has_code =
@@ -224,11 +225,9 @@ Lesson read_lesson(std::string_view text, const std::string& file) {
         lesson.shown_code = {has_code ? lesson.crash.value() : "worker"};
     }
     lesson.takeaway = top.text("takeaway");
-    if (version > 1) {
-        check_page_members(top);
-        top.each_object("wording", [&](Section& section) { read_wording(section, lesson); });
-    }
-    if (version > 2 && !is_challenge) top.object("opening", check_opening);
+    check_page_members(top);
+    top.each_object("wording", [&](Section& section) { read_wording(section, lesson); });
+    if (!is_challenge) top.object("opening", check_opening);
     top.in.require({"name", "watch", "break"});
     if (!is_challenge) top.in.require({"predict", "prove"});
     top.in.finish();
@@ -261,7 +260,6 @@ CourseWords read_course_words(std::string_view text, const std::string& file,
             for (const Value& word : document.find("words")->children) course.words[word.key];
         for (auto& [key, word] : course.words) word = section.in.text(key).value_or(word);
     });
-    top.in.require({"course"});
     top.in.finish();
     return course;
 }

@@ -364,7 +364,6 @@ Case make_case(const Scenario& scenario, const Plan& plan, std::uint64_t seed,
     // The default fault window is derived from the workload. Store it, so that a saved case still
     // replays if that derivation changes.
     freeze_fault_window(recorded.scenario);
-    recorded.ends_faults_in_time = result.repair_time == sim::at(faults_until(scenario));
     return recorded;
 }
 

@@ -125,33 +125,8 @@ function show_verdict(trial) {
     document.title = `${promise ? "⚑" : verdict_signs[about.outcome]} ${promise?.title || trial_name(about)} – redeliver`;
 }
 
-/** A trace of version 4 has no handler lines, but that of a failure has the whole story in its test. */
-function lines_in_test(test = "") {
-    let system;
-    try {
-        ({system} = JSON.parse(test.slice(test.indexOf("\n"))));
-    } catch {
-        return [];
-    }
-    if (system?.kind !== "pipeline") return [];
-    const piece = ([key, value], place) => {
-        const text = typeof value === "object" ? Object.values(value ?? {}).join(" to ") : value;
-        if (place > 0) return `(${key}: ${text})`;
-        return value === true ? key : `${key} ${text}`;
-    };
-    const words = (step) => {
-        if (typeof step === "string") return step;
-        const options = Object.entries(step ?? {}).filter(([, value]) => !Array.isArray(value));
-        return options.map(piece).join(" ");
-    };
-    return Object.entries(system.handlers ?? {}).flatMap(([handler, settings]) => [
-        {kind: "handler", handler, path: handler, words: handler},
-        ...[settings?.steps ?? []].flat().map((step) => ({handler, path: handler, words: words(step)})),
-    ]);
-}
-
 /** The main steps of a pipeline's handlers, and the place of each fault. A branch appears only if a fault fired in it. */
-function handler_list({test, handler_lines: lines = lines_in_test(test), faults = []}) {
+function handler_list({handler_lines: lines = [], faults = []}) {
     if (lines.length === 0) return null;
     const marks = (line, side) =>
         faults

@@ -42,12 +42,12 @@ std::string how_to_answer(bool can_review) {
     if (!can_review)
         return fmt::format(
             "Add each line with yes or no to your accept file (default: {}), and run the test "
-            "again. Start a new file with 'version {}'.",
-            tester::default_accept_file, tester::accept_file_version);
+            "again.",
+            tester::default_accept_file);
     return fmt::format(
         "Run 'redeliver review' in a terminal, or add each line with yes or no to your accept file "
-        "(default: {}). Start a new file with 'version {}'.",
-        tester::default_accept_file, tester::accept_file_version);
+        "(default: {}).",
+        tester::default_accept_file);
 }
 
 std::vector<std::string> premise_notes(const tester::Summary& summary) {

@@ -117,12 +117,7 @@ Json json_of(const FindingReport& told) {
     if (!told.rows.empty()) json.add("rows", told.rows);
     if (!told.race_steps.empty()) json.add("overlap_steps", told.race_steps);
     if (!told.race_endings.empty()) json.add("overlap_endings", told.race_endings);
-    // A finding about rows gets `suggested_ignores` and `questions` even if they are empty, because
-    // programs written for older reports expect them.
-    const bool is_about_rows =
-        !told.rows.empty() || finding.breach.promise == tester::Promise::none_different;
-    if (is_about_rows) json.add("suggested_ignores", std::vector<std::string>());
-    if (is_about_rows || !told.questions.empty()) json.add("questions", told.questions);
+    if (!told.questions.empty()) json.add("questions", told.questions);
     if (!told.key.empty()) json.add("message", told.key);
     if (!told.other_keys.empty()) json.add("other_messages", told.other_keys);
     if (finding.plan.fault) json.add("fault", json_of(*finding.plan.fault));

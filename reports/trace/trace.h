@@ -287,9 +287,8 @@ std::string write_trace(const Trace& trace);
 /// Throws scenarios::BadInput, which names the line, what was found and what is allowed.
 Trace read_trace(std::string_view text, const std::string& file);
 
-/// Fills in what version 4 added, from the kinds of step and the titles of tables that versions 2
-/// and 3 had. Keeps what is filled in already.
-void derive_version_4(Trace& trace);
+/// Brings a trace that was read from a file of this version to the newest one.
+void migrate(Trace& trace, std::uint32_t version);
 
 /// Gives the meaning `dropped` to the steps that discard a message, but whose kind does not always
 /// do so and therefore has no meaning.

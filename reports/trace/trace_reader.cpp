@@ -275,21 +275,6 @@ Window read_window(Spot& spot, Reader& reader, const Value& json, std::uint32_t 
     spot.refuse(*json.find("window"), fmt::format("a first and a last step from 1 to {}", steps));
 }
 
-/// Upgrades a version 2 trace: derives the fields that this version did not store.
-void bring_up_to_date(Trace& trace) {
-    std::vector<std::string_view> shown;
-    for (TracePromise& promise : trace.promises) {
-        promise.is_accused = std::ranges::any_of(trace.complaints, [&](const std::string& each) {
-            return each.starts_with(promise.name + " ");
-        });
-        if (promise.verdict != "violated") continue;
-        if (promise.expected == "breaks") shown.push_back(promise.name);
-        if (promise.expected == "nothing" && promise.name == "work_is_executed_once")
-            promise.is_cost = true;
-    }
-    trace.harm = harm_of(shown, trace.totals["lost"] > 0, trace.totals["duplicated"] > 0);
-}
-
 /// Reads the first line, and returns the range of steps that the other lines must hold.
 Window read_head(Spot& spot, const Value& json, Trace& trace, std::uint32_t& version) {
     if (json.kind != Kind::object || json.find("trace") == nullptr)
@@ -305,7 +290,6 @@ Window read_head(Spot& spot, const Value& json, Trace& trace, std::uint32_t& ver
     const Window window = read_window(spot, reader, json, trace.step_count);
     fields(reader, trace);
     reader.refuse_others();
-    if (version == 2) bring_up_to_date(trace);
     return window;
 }
 
@@ -344,7 +328,7 @@ Trace read_trace(std::string_view text, const std::string& file) {
         Spot(file, number)
             .refuse(fmt::format("found {}, allowed are {}: the file is cut off",
                                 counted(trace.steps.size(), "step"), expected));
-    if (version < 4) derive_version_4(trace);
+    migrate(trace, version);
     return trace;
 }
 

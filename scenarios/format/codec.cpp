@@ -99,11 +99,6 @@ std::variant<Scenario, Case> read_story_or_case(std::string_view text, std::stri
 
 std::string write_case(const Case& recorded) {
     Case copy = recorded;
-    // If `until` and `start_until` are equivalent for this saved trial, write `until`, which older
-    // versions of redeliver can read too.
-    if (Faults& faults = copy.scenario.faults;
-        copy.ends_faults_in_time && faults.random.empty() && !faults.until)
-        std::swap(faults.until, faults.start_until);
     return write([&](json::Fields& in) { json::case_fields(in, copy); });
 }
 

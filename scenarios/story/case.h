@@ -22,8 +22,6 @@ struct Case {
     std::vector<std::uint32_t> step_hashes;
     /// The same after every 4,096th step from then on.
     std::vector<std::uint32_t> checkpoints;
-    /// No fault of its trial has postponed the repair. Files do not hold this.
-    bool ends_faults_in_time = false;
 };
 
 inline constexpr std::size_t hashed_steps = 4'096;

@@ -80,7 +80,6 @@ private:
                                               .command = options_.command,
                                               .accept_file = options_.accepted,
                                               .ignore_file = options_.ignore_file,
-                                              .fault_generation = options_.fault_generation,
                                               .shard = options_.shard,
                                               .faults_left_out = faults_.left_out});
     /// Whether the first trial has ended.

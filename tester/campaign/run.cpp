@@ -7,6 +7,7 @@
 
 #include "sim/ascii.h"
 #include "tester/campaign/campaign_run.h"
+#include "tester/campaign/case_replay.h"
 #include "tester/campaign/operation_runs.h"
 #include "tester/campaign/run_attempt.h"
 #include "tester/campaign/state/internal_error.h"
@@ -24,42 +25,6 @@ Result repeated_after_error_at_start(Listener& listener, const std::function<Res
     result = run();
     result.summary.notes.push_back(note);
     return result;
-}
-
-void replay(const Case& recorded, RunContext& context, Result& result) {
-    // The trials without faults show what an idle worker and a finished message look like.
-    const auto run = [&](const TrialPlan& plan) { return context.runner().run(plan); };
-    const auto violations_in = [&](const Record& record) {
-        return judge(record, context.runner().alone().expected());
-    };
-    TrialPlan plan = {.fault = recorded.fault,
-                      .then = recorded.then,
-                      .processes = Processes::fresh,
-                      .clock = recorded.clock,
-                      .confirms = true};
-    Record record = run({.processes = Processes::fresh});
-    StepLabels labels;
-    labels.add(record);
-    if (has_single_message(plan)) find_injection_points(run, record);
-    if (plan.fault || plan.clock == Clock::runs) record = run(plan);
-    // A case cannot say that its trial left out the poison and the other inputs, which may keep all
-    // workers too busy to claim.
-    if (plan.clock == Clock::runs && !plan.fault && message_count_of(recorded.setup) > 1 &&
-        violations_in(record).empty()) {
-        plan.is_single = true;
-        record = run(plan);
-    }
-    context.runner().stop();
-    labels.add(record);
-    result.replay = {plan, record, violations_in(record), labels};
-    if (const std::string statement = statement_at_fault(record);
-        !recorded.statement.empty() && !statement.empty() && statement != recorded.statement)
-        context.listener().on_notice(
-            "warning",
-            fmt::format(
-                "the fault fired at another statement than when the case was written, so run "
-                "the whole test to check your change. Its first words are now '{}', and were '{}'.",
-                statement, recorded.statement));
 }
 
 Result run_in(const Options& options, RunContext& context) {
@@ -115,7 +80,7 @@ bool has_seen_no_effect(const Result& result) {
            std::string_view(result.failure->what()).starts_with("no effect was seen");
 }
 
-/// Older releases would replay its faults in another way, or not at all.
+/// See `Topology::has_open_ends`.
 bool has_open_ends(const Finding& finding) {
     const auto is_new_silence = [&](const PlannedFault& each) {
         const auto traits = finding.record.traits.find(each.at);

@@ -27,8 +27,7 @@ bool tests_schedule(const Options& options, const Topology& topology) {
         return TrialPlan{.fault = options.replayed->fault}.only_watches_schedule();
     return std::ranges::any_of(choose_faults(options, topology).faults, [&](Fault each) {
         return each == Fault::second_replica || each == Fault::deployment ||
-               each == Fault::idle_break ||
-               (each == Fault::silent_connection && topology.has_open_ends);
+               each == Fault::idle_break || each == Fault::silent_connection;
     });
 }
 

@@ -12,6 +12,15 @@
 /// Reads the words of one line of an accept file, whatever their case.
 namespace redeliver::tester {
 
+/// Editors on Windows start a file with it.
+inline constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
+
+inline constexpr std::string_view poison_words = "poison message";
+/// They follow a label, and narrow it to a request that has failed, or to a job that stays in a
+/// table.
+inline constexpr std::string_view failed_request_words = "(after a failed request)";
+inline constexpr std::string_view in_table_words = "(in a table)";
+
 bool is_same_letter(char a, char b);
 bool is_same_text(std::string_view a, std::string_view b);
 

@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "scenarios/json/printable.h"
-#include "tester/endings/job_libraries.h"
 #include "tester/endings/matching.h"
 #include "tester/endings/values.h"
 #include "tester/evidence/secrets.h"
@@ -129,15 +128,13 @@ bool covers_exact_value(const std::string& accepted, const std::string& found) {
            (has_secret && fits_glob(found, accepted));
 }
 
-/// Before version 8, a foreign key was written as a number unless it had the name of its table.
-bool covers_older_value(const std::string& accepted, const std::string& found) {
-    return covers_exact_value(accepted, found) ||
-           (found.starts_with("<new ") && (number_in(accepted) || accepted.starts_with('~')));
+bool covers_value(const std::string& accepted, const std::string& found) {
+    if (!accepted.ends_with(or_new_row_words)) return covers_exact_value(accepted, found);
+    return found.starts_with("<new ") ||
+           covers_exact_value(accepted.substr(0, accepted.size() - or_new_row_words.size()), found);
 }
 
-using ValueTest = bool (*)(const std::string& accepted, const std::string& found);
-
-bool covers_row(const RowDifference& accepted, const RowDifference& found, ValueTest covers_value) {
+bool covers_row(const RowDifference& accepted, const RowDifference& found) {
     if (accepted.table != found.table || how_text(accepted) != how_text(found)) return false;
     if (!found.needs_cells) return true;
     // The cells of a missing row are the baseline's. They only say which row is meant.
@@ -151,40 +148,86 @@ bool covers_row(const RowDifference& accepted, const RowDifference& found, Value
            });
 }
 
-bool covers_with(const Ending& accepted, const Ending& found, ValueTest covers_value) {
+/// Removes what the comparison of the trial has excused or left to a question. An ending may have
+/// been accepted before that was so.
+void remove_excused(Ending& accepted, Ending& found) {
+    const std::set<std::string>& excused = found.excused.places;
+    const auto is_same = [](const RowDifference& row) {
+        return row.how == RowDifference::How::same;
+    };
+    const auto differs = [&](const std::string& table) {
+        return std::ranges::any_of(found.rows, [&](const RowDifference& row) {
+            return row.table == table && !is_same(row);
+        });
+    };
+    std::set<std::string> tables;
+    std::vector<RowDifference> kept;
+    for (RowDifference& row : accepted.rows) {
+        const bool is_change =
+            row.how == RowDifference::How::different || row.operation == Operation::update;
+        const bool lost_cells =
+            is_change && !is_same(row) &&
+            std::erase_if(row.cells, [&](const auto& cell) {
+                return excused.contains(fmt::format("{}.{}", row.table, cell.first));
+            }) > 0;
+        if ((lost_cells && row.cells.empty()) ||
+            (!is_same(row) && excused.contains(row.table) && !differs(row.table)))
+            tables.insert(row.table);
+        else
+            kept.push_back(std::move(row));
+    }
+    accepted.rows = std::move(kept);
+    for (Ending* const ending : {&accepted, &found})
+        std::erase_if(ending->rows, [&](const RowDifference& row) {
+            return is_same(row) && tables.contains(row.table);
+        });
+}
+
+}  // namespace
+
+bool covers(const Ending& accepted, const Ending& found) {
     const std::size_t size = found.rows.size();
     if (size == 0 || accepted.has_failed != found.has_failed || accepted.rows.size() != size)
         return false;
     return std::ranges::all_of(largest_matching(size, size,
                                                 [&](std::size_t i, std::size_t j) {
                                                     return covers_row(accepted.rows[i],
-                                                                      found.rows[j], covers_value);
+                                                                      found.rows[j]);
                                                 }),
                                [](const auto& owner) { return owner.has_value(); });
 }
 
-}  // namespace
+std::optional<RowDifference> row_of_ending(std::string_view line, const scenarios::Place& place) {
+    return EndingLine{line, place}.take_row();
+}
 
-bool covers(const Ending& accepted, const Ending& found) {
-    return covers_with(accepted, found, covers_exact_value);
+std::string ending_row_text(const RowDifference& row) {
+    return fmt::format("{} in {}: {}", how_text(row),
+                       quoted_if_needed(row.table, row.table.contains(": ") ? ":" : ""),
+                       cells_text(row.cells));
 }
 
 bool AcceptedEndings::read(std::string_view text, const scenarios::Place& place) {
     EndingLine line = {text, place};
     if (line.take(ending_word)) {
         const bool has_failed = line.take(outcome_words(true));
-        if ((!has_failed && !line.take(outcome_words(false))) || !line.is_over())
+        const bool has_outcome = has_failed || line.take(outcome_words(false));
+        const bool has_any_details = line.take(any_details_words);
+        if (!has_outcome || !line.is_over())
             EndingLine{text, place}.refuse(
                 "'ending  the request succeeds' or 'ending  the request fails'");
-        all_.push_back(
-            {{.has_failed = has_failed}, fmt::format("the ending in line {}", place.line), true});
+        all_.push_back({{.has_failed = has_failed},
+                        fmt::format("the ending in line {}", place.line),
+                        true,
+                        has_any_details});
         return true;
     }
+    const bool is_optional = line.take(optional_word);
     std::optional<RowDifference> row = line.take_row();
     if (!row) return false;
     if (all_.empty())
         EndingLine{text, place}.refuse("a line such as 'ending  the request succeeds' before it");
-    all_.back().ending.rows.push_back(std::move(*row));
+    (is_optional ? all_.back().optional_rows : all_.back().ending.rows).push_back(std::move(*row));
     return true;
 }
 
@@ -197,40 +240,38 @@ void AcceptedEndings::add(const Ending& ending, const TrialPlan& example) {
     all_.push_back({ending, faults.empty() ? "no fault" : faults});
 }
 
-bool AcceptedEndings::matches(const Entry& entry, const Ending& found) const {
-    if (covers(entry.ending, found)) return true;
-    if (version_ >= 9 || !entry.is_from_file) return false;
-    // Before version 9, the storage of a job library was compared.
-    Ending accepted = entry.ending;
-    for (const JobLibrary& library : every_job_library())
-        std::erase_if(accepted.rows, [&](const RowDifference& row) {
-            return is_ignored(library.storage, row.table) &&
-                   std::ranges::count(found.rows, row.table, &RowDifference::table) == 0;
-        });
-    if (version_ == 8) return covers(accepted, found);
-    // Before version 8, no `Detail` was.
-    Ending rows = found;
-    std::erase_if(rows.rows, [](const auto& row) { return detail_of(row.table).has_value(); });
-    return covers_with(accepted, rows, covers_older_value);
+bool AcceptedEndings::Entry::matches(Ending found) const {
+    if (optional_rows.empty() && covers(ending, found)) return true;
+    if (!is_from_file) return false;
+    Ending accepted = ending;
+    for (const RowDifference& row : optional_rows)
+        if (std::ranges::contains(found.rows, row.table, &RowDifference::table))
+            accepted.rows.push_back(row);
+    if (has_any_details)
+        std::erase_if(found.rows, [](const auto& row) { return detail_of(row.table).has_value(); });
+    if (covers(accepted, found)) return true;
+    remove_excused(accepted, found);
+    return covers(accepted, found);
 }
 
 bool AcceptedEndings::has(const Ending& ending) const {
-    return std::ranges::any_of(all_, [&](const Entry& each) { return matches(each, ending); });
+    return std::ranges::any_of(all_, [&](const Entry& each) { return each.matches(ending); });
 }
 
 std::set<std::string> AcceptedEndings::unmatched(const std::set<Ending>& seen) const {
     std::set<std::string> names;
     for (const Entry& entry : all_)
-        if (std::ranges::none_of(seen, [&](const Ending& each) { return matches(entry, each); }))
+        if (std::ranges::none_of(seen, [&](const Ending& each) { return entry.matches(each); }))
             names.insert(entry.origin);
     return names;
 }
 
 std::string AcceptedEndings::text() const {
     std::string text;
-    for (const auto& [ending, origin, is_from_file] : all_) {
+    for (const auto& [ending, origin, is_from_file, has_any_details, optional_rows] : all_) {
         if (!is_from_file) text += "\n# First seen with: " + scenarios::printable(origin);
-        text += fmt::format("\n{}  {}\n", ending_word, outcome_words(ending.has_failed));
+        text += fmt::format("\n{}  {}{}\n", ending_word, outcome_words(ending.has_failed),
+                            has_any_details ? any_details_words : "");
         for (RowDifference row : ending.rows) {
             // Short cells tell the baseline's rows apart. A long text often has today's date.
             constexpr std::size_t longest = 100;
@@ -238,11 +279,10 @@ std::string AcceptedEndings::text() const {
                 std::erase_if(row.cells, [](const Row::value_type& cell) {
                     return cell.second.size() > longest;
                 });
-            text += fmt::format(
-                "  {} in {}: {}\n", how_text(row),
-                quoted_if_needed(row.table, row.table.find(": ") == std::string::npos ? "" : ":"),
-                cells_text(row.cells));
+            text += fmt::format("  {}\n", ending_row_text(row));
         }
+        for (const RowDifference& row : optional_rows)
+            text += fmt::format("  {}{}\n", optional_word, ending_row_text(row));
     }
     return text;
 }

@@ -63,14 +63,6 @@ bool read_answer(std::string_view line, const scenarios::Place& place, UserAnswe
     return true;
 }
 
-int generation_of(const UserAnswers& answers) {
-    int newest = 0;
-    for (const auto& [claim, is_true] : answers)
-        if (const ClaimInfo* const info = claim_in(claim))
-            newest = std::max(newest, info->generation);
-    return newest;
-}
-
 std::string answer_line(std::string_view claim, bool is_true) {
     return fmt::format("{:5}{}", is_true ? "yes" : "no", claim);
 }

@@ -11,8 +11,6 @@ namespace redeliver::tester {
 /// Reads a line of an accept file such as `yes  emails.attempts counts attempts`. Returns false if
 /// the line is no answer. Throws scenarios::BadInput.
 bool read_answer(std::string_view line, const scenarios::Place& place, UserAnswers& answers);
-/// The newest `ClaimInfo::generation` among them, or 0 if there are none.
-int generation_of(const UserAnswers& answers);
 std::string answer_line(std::string_view claim, bool is_true = true);
 
 }  // namespace redeliver::tester

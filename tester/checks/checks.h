@@ -61,7 +61,7 @@ struct Breach {
     std::string service = {};
     /// Has rows only if the violation is in the data of an application.
     Ending ending = {};
-    /// The work is missing because its job is stranded in a table. Older releases called that LOST.
+    /// The work is missing because its job is stranded in a table.
     bool is_stranded = false;
     /// See `ApplicationResult::operation`.
     std::string operation = {};

@@ -7,6 +7,7 @@
 
 #include "sim/ascii.h"
 #include "tester/checks/accept_line.h"
+#include "tester/checks/step_pattern.h"
 #include "tester/history/rows.h"
 
 namespace redeliver::tester {
@@ -18,6 +19,10 @@ std::string variant_of(const PlannedFault& planned) {
     if (planned.cause) return std::string(planned.cause->name);
     if (planned.fault != Fault::requests_overlap) return {};
     return std::string(rival_names.at(static_cast<std::size_t>(planned.rival)));
+}
+
+std::string text_of(const Step& step) {
+    return Step{.command = pattern_of_step(step.command), .service = step.service}.name();
 }
 
 std::string take_variant(std::string_view& line) {
@@ -47,7 +52,7 @@ std::ranges::subrange<std::string_view::iterator> find_next_fault(std::string_vi
 FaultPattern::FaultPattern(const TrialPlan& plan, Variants variants) {
     for (const PlannedFault& each : faults_of(plan))
         parts_.push_back(
-            {each.fault, each.at.name(), variants == Variants::exact ? variant_of(each) : ""});
+            {each.fault, text_of(each.at), variants == Variants::exact ? variant_of(each) : ""});
 }
 
 FaultPattern::FaultPattern(std::string_view text, const scenarios::Place& place) {
@@ -65,17 +70,20 @@ FaultPattern::FaultPattern(std::string_view text, const scenarios::Place& place)
 }
 
 bool FaultPattern::Part::matches(const PlannedFault& planned) const {
-    const auto is_step = [&](const std::string& name) {
-        return is_name_or_has_comment(step, name) ||
-               is_name_or_has_comment(step, with_key_masked(name));
+    const std::string service = Step{.command = {}, .service = planned.at.service}.name();
+    const std::string_view written = without_comment(step);
+    const std::size_t size = written.size() - std::min(written.size(), service.size());
+    const auto fits = [&](const std::string& command) {
+        return is_name_or_has_comment(step, pattern_of_step(command) + service) ||
+               (is_same_text(written.substr(size), service) &&
+                fits_step_pattern(written.substr(0, size), command));
     };
-    const auto was_step = [&](const std::string& former) {
-        return is_step(former) ||
-               is_step(Step{.command = former, .service = planned.at.service}.name());
+    const auto is_step = [&](const std::string& command) {
+        return fits(command) || fits(with_key_masked(command));
     };
     return planned.includes(fault) &&
            (variant.empty() || is_same_text(variant, variant_of(planned))) &&
-           (is_step(planned.at.name()) || std::ranges::any_of(planned.former_names, was_step));
+           (is_step(planned.at.command) || std::ranges::any_of(planned.batch_names, is_step));
 }
 
 bool FaultPattern::matches(const TrialPlan& plan) const {

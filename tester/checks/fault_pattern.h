@@ -17,7 +17,7 @@ namespace redeliver::tester {
 ///     request retried (answer lost)  COMMIT in web
 ///
 /// A pattern matches a step of that name for any message, and also a trial with further faults. So
-/// `no fault` matches every trial.
+/// `no fault` matches every trial. The name may be a pattern itself: see step_pattern.h.
 class FaultPattern {
 public:
     static constexpr std::string_view no_fault = "no fault";

@@ -10,12 +10,11 @@
 #include "scenarios/json/printable.h"
 #include "sim/ascii.h"
 #include "tester/checks/accept_line.h"
+#include "tester/checks/accept_migration.h"
 #include "tester/endings/questions.h"
 
 namespace redeliver::tester {
 namespace {
-
-constexpr std::string_view poison_words = "poison message";
 
 bool is_about_workers(Promise promise) {
     return promise == Promise::all_at_work || promise == Promise::none_deaf;
@@ -30,8 +29,9 @@ KnownBreaches::KnownBreaches(std::string_view text, const std::string& file) {
 void KnownBreaches::read_all(std::string_view text, const std::string& file) {
     if (scenarios::json::is_utf16(text))
         throw scenarios::BadInput({file, 1, 0}, *scenarios::json::unreadable_as_a_whole(text));
-    // Editors on Windows start a file with a byte order mark.
-    if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+    const std::string newest = migrated_accept_file(text);
+    text = newest;
+    if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
     std::uint32_t number = 0;
     while (!text.empty()) {
         const auto end = std::min(text.find_first_of("\r\n"), text.size());
@@ -49,55 +49,49 @@ void KnownBreaches::read(std::string_view line, const scenarios::Place& place) {
     if (constexpr std::string_view version = "version";
         is_same_text(content.substr(0, version.size()), version)) {
         const std::string_view number = sim::trimmed(content.substr(version.size()));
-        // By the version, from 1.
-        constexpr std::array<int, accept_file_version> generations = {1, 2, 2, 3, 3, 3,
-                                                                      4, 4, 4, 5, 6, 7};
-        std::size_t found = generations.size();
-        while (found > 0 && std::to_string(found) != number) --found;
-        if (found == 0)
+        if (number != std::to_string(accept_file_version))
             throw scenarios::BadInput(
                 place, fmt::format("found version '{}', expected 1 to {}",
                                    scenarios::printable(number, 60), accept_file_version));
-        fault_generation_ = generations.at(found - 1);
-        endings_.set_version(static_cast<int>(found));
         return;
     }
     if (findings_.read(line, place) || endings_.read(line, place) ||
         read_answer(line, place, answers_))
         return;
-    all_.emplace(parse(line, place), line);
+    for (const Rule& rule : parse(line, place)) all_.emplace(rule, line);
 }
 
-KnownBreaches::Rule KnownBreaches::parse(std::string_view line, const scenarios::Place& place) {
-    Rule rule = {.promise = take_name(line, every_promise(), &PromiseInfo::breach, place).promise};
-    rule.is_for_poison = is_name_or_has_comment(line, poison_words);
-    if (!rule.is_for_poison) rule.faults = FaultPattern(line, place);
-    if (rule.faults.empty() && is_about_workers(rule.promise))
-        throw scenarios::BadInput(place,
-                                  fmt::format("found '{}', expected a fault and a step after {}",
-                                              without_comment(line), info_of(rule.promise).breach));
-    return rule;
+std::vector<KnownBreaches::Rule> KnownBreaches::parse(std::string_view line,
+                                                      const scenarios::Place& place) {
+    std::vector<Rule> rules;
+    while (rules.empty() || take_words(line, "or")) {
+        Rule& rule = rules.emplace_back();
+        rule.promise = take_name(line, every_promise(), &PromiseInfo::breach, place).promise;
+        for (const std::string_view condition : {failed_request_words, in_table_words})
+            if (take_words(line, condition)) rule.condition = condition;
+    }
+    for (Rule& rule : rules) {
+        rule.is_for_poison = is_name_or_has_comment(line, poison_words);
+        if (!rule.is_for_poison) rule.faults = FaultPattern(line, place);
+        if (rule.faults.empty() && is_about_workers(rule.promise))
+            throw scenarios::BadInput(
+                place, fmt::format("found '{}', expected a fault and a step after {}",
+                                   without_comment(line), info_of(rule.promise).breach));
+    }
+    return rules;
 }
 
 bool KnownBreaches::Rule::matches(const Breach& breach, const TrialPlan& plan) const {
-    // Release 0.7 called every difference after a failed request HALF DONE.
-    const bool was_half_done = breach.promise == Promise::none_twice && breach.ending.has_failed;
-    const bool is_same =
-        breach.promise == promise || (was_half_done && promise == Promise::none_half_done) ||
-        (breach.is_stranded && is_about_data(promise) && promise != Promise::none_twice);
-    return is_same && (!is_for_poison || breach.is_about_poison) && faults.matches(plan);
+    const bool meets_condition =
+        condition.empty() ||
+        (condition == in_table_words ? breach.is_stranded : breach.ending.has_failed);
+    return breach.promise == promise && meets_condition &&
+           (!is_for_poison || breach.is_about_poison) && faults.matches(plan);
 }
 
 std::string KnownBreaches::Rule::text() const {
-    return fmt::format("{}  {}", info_of(promise).breach,
-                       is_for_poison ? std::string(poison_words) : faults.text());
-}
-
-int KnownBreaches::fault_generation() const {
-    // No older file has only answers, so they need no line with the version.
-    return !answers_.empty() && answers_.size() == size() && fault_generation_ == 1
-               ? generation_of(answers_)
-               : fault_generation_;
+    return fmt::format("{}{}{}  {}", info_of(promise).breach, condition.empty() ? "" : " ",
+                       condition, is_for_poison ? std::string(poison_words) : faults.text());
 }
 
 bool KnownBreaches::has(const Breach& breach, const TrialPlan& plan) const {
@@ -139,51 +133,23 @@ std::vector<std::string> KnownBreaches::unmatched(
 std::vector<Promise> KnownBreaches::given_up() const {
     std::vector<Promise> promises;
     for (const auto& [rule, line] : all_)
-        if (rule.faults.empty() && !rule.is_for_poison) promises.push_back(rule.promise);
+        if (rule.faults.empty() && !rule.is_for_poison && rule.condition.empty())
+            promises.push_back(rule.promise);
     return promises;
 }
 
-std::string KnownBreaches::text(int fault_generation) const {
-    return text(fault_generation, false);
-}
-
-std::string KnownBreaches::proposed_text(int fault_generation) const {
-    return text(fault_generation, true);
-}
-
-std::string KnownBreaches::text(int fault_generation, bool is_proposal) const {
+std::string KnownBreaches::text(bool is_proposal) const {
     std::string text = "# Accepted violations, one on each line: finding, fault, step.\n";
-    const bool needs_version_6 =
-        endings_.size() + answers_.size() > 0 ||
-        (!all_.empty() && all_.rbegin()->first.promise == Promise::checks_hold);
     if (findings_.size() > 0)
         text =
             "# Accepted findings. Each covers only its operation, its damage and its faults.\n"
             "# Read each one, and delete it when you have fixed its bug.\n";
-    else if (needs_version_6)
+    else if (endings_.size() > 0)
         text =
             "# Accepted violations. An ending compares the data with the baseline, and is "
             "valid under\n# any fault. Read each one, and delete those that are wrong. * stands "
             "for any text.\n";
-    // The oldest version that has the same kinds of fault, and can hold the lines.
-    if (const int newest = std::max(fault_generation, generation_of(answers_)); newest > 5)
-        text += newest > 6 ? "version 12\n" : "version 11\n";
-    else if (fault_generation > 4)
-        text += "version 10\n";
-    else if (fault_generation > 3)
-        text += endings_.size() + answers_.size() > 0 ? "version 9\n" : "version 7\n";
-    else if (needs_version_6)
-        text += "version 6\n";
-    else if (std::ranges::any_of(all_, [](const auto& each) {
-                 return each.first.promise >= Promise::none_half_done;
-             }))
-        text += "version 5\n";
-    else if (fault_generation > 2)
-        text += "version 4\n";
-    else if (std::ranges::any_of(all_, [](const auto& each) { return each.first.faults.empty(); }))
-        text += "version 3\n";
-    else if (fault_generation == 2)
-        text += "version 2\n";
+    text += fmt::format("version {}\n", accept_file_version);
     for (const auto& [rule, line] : all_) text += rule.text() + "\n";
     for (const auto& [claim, is_true] : answers_) {
         if (is_proposal && claim_in(claim)->claim == Claim::best_effort) text += "# ";

@@ -18,7 +18,6 @@ namespace redeliver::tester {
 
 /// A test reads it without --accept, and `redeliver review` writes it.
 inline constexpr const char* default_accept_file = "redeliver-accept.txt";
-inline constexpr int accept_file_version = 12;
 
 /// The violations that --accept allows, such as the duplicates of at-least-once delivery. A file
 /// has one on each line:
@@ -37,7 +36,7 @@ public:
     KnownBreaches(std::string_view text, const std::string& file);
     /// Adds the lines of another file.
     void read_all(std::string_view text, const std::string& file);
-    /// Adds one line, or throws the same.
+    /// Adds one line of the newest version, or throws the same.
     void read(std::string_view line, const scenarios::Place& place);
 
     bool has(const Breach& breach, const TrialPlan& plan) const;
@@ -50,9 +49,6 @@ public:
     /// Adds a line, or an ending if the data of an application differs.
     void add(const Breach& breach, const TrialPlan& plan);
     void add(AcceptedFinding finding) { findings_.add(std::move(finding)); }
-    /// The newest kinds of fault that a file of this version knows. Newer ones are not injected
-    /// unless an option names them.
-    int fault_generation() const;
     const UserAnswers& answers() const { return answers_; }
     void answer(const std::string& claim, bool is_true) { answers_[claim] = is_true; }
     bool empty() const { return size() == 0; }
@@ -65,32 +61,34 @@ public:
     /// The promises that no trial can break any more, because a line accepts them without a fault.
     std::vector<Promise> given_up() const;
     /// Reading this text gives the same lines and answers.
-    std::string text(int fault_generation = model::newest_fault_generation) const;
+    std::string text() const { return text(false); }
     /// The text of a file that no user has read yet. A "best effort" answer hides too much to be
     /// given unread, so it is a comment.
-    std::string proposed_text(int fault_generation) const;
+    std::string proposed_text() const { return text(true); }
 
 private:
-    std::string text(int fault_generation, bool is_proposal) const;
+    std::string text(bool is_proposal) const;
 
     struct Rule {
         Promise promise = Promise::none_lost;
         bool is_for_poison = false;
         FaultPattern faults = {};
+        /// `failed_request_words`, `in_table_words`, or empty.
+        std::string_view condition = {};
 
         bool matches(const Breach& breach, const TrialPlan& plan) const;
         std::string text() const;
         friend auto operator<=>(const Rule&, const Rule&) = default;
     };
 
-    static Rule parse(std::string_view line, const scenarios::Place& place);
+    /// A line has a rule for each of its labels: `HALF DONE or TWICE`.
+    static std::vector<Rule> parse(std::string_view line, const scenarios::Place& place);
 
     /// Each with the line that it comes from.
     std::map<Rule, std::string> all_;
     AcceptedFindings findings_;
     AcceptedEndings endings_;
     UserAnswers answers_;
-    int fault_generation_ = 1;
 };
 
 }  // namespace redeliver::tester

@@ -120,7 +120,7 @@ bool Explanation::add(std::optional<Explanation> other) {
 std::optional<Explanation> Bookkeeping::assume(Claim claim, const Subject& subject,
                                                const std::string& seen) const {
     const UserAnswers* const answers = circumstances_.answers;
-    if (answers == nullptr || circumstances_.is_literal) return {};
+    if (answers == nullptr) return {};
     const auto& [table, column, is_likely] = subject;
     const std::string place = column.empty() ? table : fmt::format("{}.{}", table, column);
     const std::string text = claim_text(claim, place);
@@ -139,7 +139,7 @@ std::optional<Explanation> Bookkeeping::assume(Claim claim, const Subject& subje
 
 std::optional<Explanation> Bookkeeping::of_cell(const RowPattern* pattern, const Change& change,
                                                 const std::string& column) const {
-    if (circumstances_.is_literal || change.kind != Write::Kind::row) return {};
+    if (change.kind != Write::Kind::row) return {};
     const CellPattern* const wanted =
         pattern && pattern->cells.contains(column) ? &pattern->cells.at(column) : nullptr;
     const Cell* const usual = if_written(wanted ? &wanted->example() : nullptr);
@@ -201,9 +201,7 @@ std::optional<Explanation> Bookkeeping::of_row(const RowPattern& pattern,
 
 std::optional<Explanation> Bookkeeping::of_missing(const RowPattern& pattern) const {
     // If the request does nothing else, the time stamp is its work.
-    if (circumstances_.is_literal || !only_stamps(pattern) ||
-        std::ranges::all_of(reference_.required(), only_stamps))
-        return {};
+    if (!only_stamps(pattern) || std::ranges::all_of(reference_.required(), only_stamps)) return {};
     return Explanation{.rules = {{Rule::time_stamp, pattern.place}}};
 }
 
@@ -216,7 +214,7 @@ std::optional<Explanation> Bookkeeping::of_extra(const Change& change, std::size
 }
 
 std::optional<Explanation> Bookkeeping::of_repeated_call(const Change& change) const {
-    if (circumstances_.answers == nullptr || circumstances_.is_literal) return {};
+    if (circumstances_.answers == nullptr) return {};
     const Write& call = trial_.writes[change.writes.front()];
     for (const Write& other : trial_.writes) {
         if (&other == &call || other.place != call.place || other.after != call.after) continue;
@@ -270,7 +268,6 @@ bool Bookkeeping::is_work(const std::string& table) const {
 
 std::optional<Explanation> Bookkeeping::of_leftovers(
     const std::vector<const Change*>& changes) const {
-    if (circumstances_.is_literal) return {};
     Explanation all;
     std::set<std::string> ended_tables;
     std::vector<const Change*> others;

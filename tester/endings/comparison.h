@@ -22,8 +22,6 @@ struct Circumstances {
     std::size_t extra_attempts = 0;
     /// Null if no difference may become a question.
     const UserAnswers* answers = nullptr;
-    /// See `Record::literal`.
-    bool is_literal = false;
     /// A difference in one of these places is only an assumption.
     BestEffort best_effort = {};
 };

@@ -45,11 +45,7 @@ struct ClaimInfo {
     std::string_view names;
     /// A yes to this makes the claim true.
     std::string_view question = "Is this intended?";
-    /// The generation of faults that added the question. With an older file it is only a note,
-    /// unless such a trial did not pass before the question existed.
-    int generation = 5;
     Tolerated tolerates = {};
-    bool is_always_asked = false;
 };
 
 std::span<const ClaimInfo> every_claim();

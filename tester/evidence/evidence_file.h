@@ -11,7 +11,7 @@
 namespace redeliver::tester {
 
 inline constexpr std::string_view evidence_file_name = "evidence.jsonl.gz";
-inline constexpr std::uint32_t evidence_version = 7;
+inline constexpr std::uint32_t evidence_version = 8;
 /// Before compression: for the whole file, and for the line of one trial.
 inline constexpr std::size_t most_evidence_bytes = std::size_t{512} << 20U;
 inline constexpr std::size_t most_trial_bytes = std::size_t{64} << 20U;

@@ -12,8 +12,8 @@
 
 #include "scenarios/json/printable.h"
 #include "tester/evidence/evidence_file.h"
+#include "tester/evidence/evidence_migration.h"
 #include "tester/evidence/members.h"
-#include "tester/evidence/older_steps.h"
 #include "tester/messages/decoding.h"
 #include "tester/topology/case.h"
 
@@ -225,8 +225,6 @@ private:
     std::vector<std::shared_ptr<const void>> storage_;
 };
 
-constexpr std::uint32_t first_version_with_access = 7;
-
 /// What the verdict and the reports rely on.
 void check_trial(const Observation& trial, const Setup& setup, const EvidenceDecoder& in) {
     const Record& record = trial.record;
@@ -254,6 +252,7 @@ StoredRun read_evidence(std::string_view lines, const std::string& file) {
     evidence_format::Header header;
     in.read_line(header);
     StoredRun& run = header.run;
+    migrate(run, header.version);
     const Shard shard = run.shard.value_or(Shard());
     in.expect(shard.index > 0 && shard.index <= shard.count, "a shard that exists");
     in.expect(run.setup.is_application(), "the options of an application");
@@ -267,7 +266,7 @@ StoredRun read_evidence(std::string_view lines, const std::string& file) {
         in.read_line(trial);
         in.expect(trial.id == id && trial.parent < id, fmt::format("trial {}", id));
         check_trial(trial, run.setup, in);
-        if (header.version < first_version_with_access) add_access_by_names(trial.record);
+        migrate(trial.record, header.version);
         evidence.add(std::move(trial));
     }
     in.expect(in.is_at_end(), "no line after this one");

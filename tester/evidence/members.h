@@ -28,7 +28,7 @@ void members(Of<Step> /*type*/, auto& io, auto& it) {
 void members(Of<PlannedFault> /*type*/, auto& io, auto& it) {
     io("at", it.at);
     io("fault", it.fault);
-    io("former_names", it.former_names);
+    io("former_names", it.batch_names);
     io("cause", it.cause);
     io("rival", it.rival);
     io("other", it.other);
@@ -73,7 +73,6 @@ void members(Of<WorkerFault> /*type*/, auto& io, auto& it) {
     io("fires_anywhere", it.fires_anywhere);
     io("needs_clock", it.needs_clock);
     io("is_default", it.is_default);
-    io("generation", it.generation);
     io("before", it.before);
     io("after", it.after);
     io("when_idle", it.when_idle);
@@ -88,7 +87,7 @@ void members(Of<StepTraits> /*type*/, auto& io, auto& it) {
     io("is_incidental", it.is_incidental);
     io("server_faults", it.server_faults);
     io("server", it.server);
-    io("former_names", it.former_names);
+    io("former_names", it.batch_names);
     io("leaves_trace", it.leaves_trace);
     io("access", it.access);
     io("locks_rows", it.locks_rows);
@@ -441,7 +440,6 @@ void members(Of<StoredRun> /*type*/, auto& io, auto& it) {
     io.data("typed", it.typed);
     io("accept_file", it.accept_file);
     io("ignore_file", it.ignore_file);
-    io("fault_generation", it.fault_generation);
     io("shard", it.shard);
     io("plan", it.plan);
     io("faults_left_out", it.faults_left_out);

@@ -81,8 +81,14 @@ Ending ending_of(const Comparison& comparison, bool has_failed) {
         for (const RowDifference& row : table.details)
             ending.rows.emplace_back(row).baseline.clear();
     // What was done matters as much: a cancelled order is right only if nothing stays charged.
-    if (!ending.rows.empty())
-        ending.rows.insert(ending.rows.begin(), comparison.same.begin(), comparison.same.end());
+    if (ending.rows.empty()) return ending;
+    ending.rows.insert(ending.rows.begin(), comparison.same.begin(), comparison.same.end());
+    // Some excuses add the cells of a row: `orders: status=failed`.
+    for (const Excuse& each : comparison.excused)
+        ending.excused.places.insert(each.what.substr(0, each.what.find(": ")));
+    // A claim starts with its table, or with a column of that.
+    for (const Assumption& each : comparison.assumptions)
+        ending.excused.places.insert(each.claim.substr(0, each.claim.find(' ', each.table.size())));
     return ending;
 }
 

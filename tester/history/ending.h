@@ -135,11 +135,25 @@ struct Comparison {
     std::vector<ChangedRow> unfinished_jobs = {};
 };
 
+/// The tables and columns whose differences are excused, or left to a question. Two trials have the
+/// same ending whatever these are, so all objects of this type are equal.
+struct ExcusedPlaces {
+    /// `audit_log`, `orders.updated_at`
+    std::set<std::string> places = {};
+
+    friend bool operator==(const ExcusedPlaces& /*a*/, const ExcusedPlaces& /*b*/) { return true; }
+    friend std::strong_ordering operator<=>(const ExcusedPlaces& /*a*/,
+                                            const ExcusedPlaces& /*b*/) {
+        return std::strong_ordering::equal;
+    }
+};
+
 /// What users accept, and what trials are grouped by.
 struct Ending {
     bool has_failed = false;
     /// Empty if the data is the baseline's, or if a failed request has changed nothing.
     std::vector<RowDifference> rows = {};
+    ExcusedPlaces excused = {};
     friend auto operator<=>(const Ending&, const Ending&) = default;
 };
 

@@ -58,8 +58,8 @@ inline constexpr std::array<std::string_view, 4> rival_names = {"same key", "oth
 struct PlannedFault {
     Step at;
     Fault fault = Fault::killed_before;
-    /// Names that released versions gave the step. An --accept file may still use them.
-    std::vector<std::string> former_names = {};
+    /// See `model::Request::batch_names`.
+    std::vector<std::string> batch_names = {};
     /// For `request retried`: the fault that makes the request fail. For `backlog`: that of one
     /// job.
     std::optional<Fault> cause = {};

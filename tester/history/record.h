@@ -129,7 +129,7 @@ struct StepTraits {
     /// The faults that it can have from the tables of its server and of its worker's broker.
     std::vector<const WorkerFault*> server_faults = {};
     std::string server = {};  ///< `Redis`
-    std::vector<std::string> former_names = {};
+    std::vector<std::string> batch_names = {};
     /// Something is left of it even if its worker is killed right afterwards.
     bool leaves_trace = false;
     /// Within a trial, two kills at the same number leave the same behind. 0 is like no other.
@@ -300,10 +300,6 @@ struct Record {
 
     /// Only in the test of an application, whose one request is message 1.
     std::optional<ApplicationResult> application = {};
-    /// The same trial as an older release has read it, if that has another ending, which an accept
-    /// file may describe. It may have one of its own. Before version 11 of that file no place was
-    /// best effort, and before version 9 time stamps and all bookkeeping were compared.
-    std::shared_ptr<const Record> literal = {};
 
     std::vector<Event> events = {};
     std::vector<OutputLine> output = {};

@@ -29,12 +29,12 @@ std::size_t behind(std::string_view sql, std::string_view end, std::size_t from)
 }
 
 /// Names and `signs`; no comments, and of texts only that they are there.
-Tokens tokens_of(std::string_view sql, Naming naming, std::string_view signs = "();") {
+Tokens tokens_of(std::string_view sql, std::string_view signs = "();") {
     Tokens tokens;
     // The parts of `"public"."paid"` are one name.
     const auto add_name = [&](std::string_view name) {
-        const bool joins = naming != Naming::released && !tokens.empty() &&
-                           (tokens.back().ends_with('.') || name.starts_with('.'));
+        const bool joins =
+            !tokens.empty() && (tokens.back().ends_with('.') || name.starts_with('.'));
         (joins ? tokens.back() : tokens.emplace_back()) += name;
     };
     for (std::size_t at = 0; at < sql.size();) {
@@ -60,8 +60,7 @@ Tokens tokens_of(std::string_view sql, Naming naming, std::string_view signs = "
             add_name(sql.substr(begin, at - begin));
         } else {
             // The next name is no part of `plans.*`.
-            if (c == '*' && naming == Naming::current && !tokens.empty() &&
-                tokens.back().ends_with('.'))
+            if (c == '*' && !tokens.empty() && tokens.back().ends_with('.'))
                 tokens.back() += c;
             else if (signs.find(c) != std::string_view::npos)
                 tokens.emplace_back(1, c);
@@ -93,12 +92,11 @@ struct Named {
     std::string name;
 };
 
-Named read_or_write(const Tokens& tokens, std::size_t at, const std::string& verb) {
+Named name_of_write(const Tokens& tokens, std::size_t at, const std::string& verb) {
     if (verb == "INSERT" || verb == "MERGE")
         return {Weight::writes, verb + named_behind(tokens, at, "INTO")};
     if (verb == "DELETE") return {Weight::writes, verb + named_behind(tokens, at, "FROM")};
-    if (verb == "UPDATE") return {Weight::writes, verb + named_behind(tokens, at, "UPDATE")};
-    return {Weight::reads, verb + named_behind(tokens, at, "FROM")};
+    return {Weight::writes, verb + named_behind(tokens, at, "UPDATE")};
 }
 
 /// The first table that a query reads, also in a subquery or a WITH clause. `extract(epoch from
@@ -140,7 +138,7 @@ std::string main_table(const Tokens& tokens) {
 }
 
 /// Of one statement.
-Named name_of_one(const Tokens& tokens, Naming naming) {
+Named name_of_one(const Tokens& tokens) {
     if (tokens.empty()) return {};
     const std::string verb = sim::upper_case(tokens.front());
     if (verb == "BEGIN" || verb == "START") return {Weight::begins, "BEGIN"};
@@ -150,28 +148,24 @@ Named name_of_one(const Tokens& tokens, Naming naming) {
     // `SET statement_timeout = 100; INSERT ...` is named after its write.
     constexpr std::array preparations = {"DEALLOCATE", "DISCARD", "LISTEN", "LOCK",
                                          "RESET",      "SET",     "SHOW",   "USE"};
-    if (naming != Naming::released && std::ranges::count(preparations, verb) > 0)
-        return {Weight::prepares, verb};
+    if (std::ranges::count(preparations, verb) > 0) return {Weight::prepares, verb};
     if (verb == "WITH") {
         // Rows that are written may come from others that are read, and the other way round.
         for (std::size_t i = 1; i < tokens.size(); ++i) {
             const std::string word = sim::upper_case(tokens[i]);
             const std::string before = sim::upper_case(tokens[i - 1]);
             const bool is_lock = before == "FOR" || before == "KEY";
-            if (is_lock && naming != Naming::released) continue;
-            if (changes_rows(word)) return read_or_write(tokens, i, word);
+            if (is_lock) continue;
+            if (changes_rows(word)) return name_of_write(tokens, i, word);
         }
-        return {Weight::reads,
-                naming == Naming::current ? "SELECT" + main_table(tokens) : "SELECT"};
+        return {Weight::reads, "SELECT" + main_table(tokens)};
     }
     // Job libraries do their work in functions, as in `select finish_job($1)`.
-    if (verb == "SELECT" && naming != Naming::released && tokens.size() > 2 && tokens[1] != "(" &&
-        tokens[1] != "'" && tokens[2] == "(" &&
-        std::ranges::count(tokens, "FROM", sim::upper_case) == 0)
+    if (verb == "SELECT" && tokens.size() > 2 && tokens[1] != "(" && tokens[1] != "'" &&
+        tokens[2] == "(" && std::ranges::count(tokens, "FROM", sim::upper_case) == 0)
         return {Weight::reads, "SELECT " + tokens[1]};
-    if (verb == "SELECT" && naming == Naming::current)
-        return {Weight::reads, verb + first_table(tokens)};
-    if (verb == "SELECT" || changes_rows(verb)) return read_or_write(tokens, 0, verb);
+    if (verb == "SELECT") return {Weight::reads, verb + first_table(tokens)};
+    if (changes_rows(verb)) return name_of_write(tokens, 0, verb);
     const bool has_name = verb == "COPY" || verb == "CALL" || verb == "EXECUTE";
     return {Weight::writes, verb + (has_name ? named_behind(tokens, 0, verb) : "")};
 }
@@ -226,7 +220,7 @@ std::optional<WritingStatement> write_of_one(const Tokens& tokens) {
         }
         const std::string table = verb == "COPY"
                                       ? named_behind(tokens, at, verb)
-                                      : read_or_write(tokens, at, verb).name.substr(verb.size());
+                                      : name_of_write(tokens, at, verb).name.substr(verb.size());
         if (table.empty() || (verb == "COPY" && named_behind(tokens, at, "FROM").empty()))
             return {};
         WritingStatement write = {.verb = verb, .table = table.substr(1)};
@@ -292,7 +286,7 @@ std::vector<std::string> unknown_calls_in(const Tokens& tokens) {
 
 model::Access access_of_one(const Tokens& tokens) {
     using model::Access;
-    const auto [weight, name] = name_of_one(tokens, Naming::current);
+    const auto [weight, name] = name_of_one(tokens);
     const std::string verb = name.substr(0, name.find(' '));
     if (verb == "COMMIT") return Access::commits;
     if (changes_rows(verb) || verb == "COPY" || verb == "REPLACE" || verb == "TRUNCATE")
@@ -305,7 +299,7 @@ model::Access access_of_one(const Tokens& tokens) {
 }
 
 std::vector<Tokens> statements_with_signs(std::string_view sql) {
-    Tokens tokens = tokens_of(sql, Naming::current, all_signs);
+    Tokens tokens = tokens_of(sql, all_signs);
     std::erase(tokens, "");
     return statements_in(std::move(tokens));
 }
@@ -350,7 +344,7 @@ model::Access statement_access(std::string_view sql) {
 }
 
 bool locks_rows(std::string_view sql) {
-    const Tokens tokens = tokens_of(sql, Naming::current);
+    const Tokens tokens = tokens_of(sql);
     for (std::size_t i = 0; i < tokens.size(); ++i) {
         const std::string word = sim::upper_case(tokens[i]);
         // An upsert is taken for an insert.
@@ -373,8 +367,8 @@ std::vector<std::string> uncounted_writes(std::string_view sql) {
         for (std::size_t i = 1; i < tokens.size(); ++i)
             if (const std::string verb = sim::upper_case(tokens[i]);
                 tokens[i - 1] == "(" && changes_rows(verb))
-                names.push_back(read_or_write(tokens, i, verb).name + " in WITH");
-        const auto [weight, name] = name_of_one(tokens, Naming::current);
+                names.push_back(name_of_write(tokens, i, verb).name + " in WITH");
+        const auto [weight, name] = name_of_one(tokens);
         constexpr std::array harmless = {"CREATE", "DROP", "NOTIFY", "PREPARE", "UNLISTEN", "COPY"};
         if (names.size() == known && weight == Weight::writes && !write_of_one(tokens) &&
             std::ranges::count(harmless, name.substr(0, name.find(' '))) == 0)
@@ -385,33 +379,23 @@ std::vector<std::string> uncounted_writes(std::string_view sql) {
 
 std::vector<WritingStatement> writing_statements(std::string_view sql) {
     std::vector<WritingStatement> writes;
-    for (const Tokens& statement : statements_in(tokens_of(sql, Naming::current, "();,+-*|")))
+    for (const Tokens& statement : statements_in(tokens_of(sql, "();,+-*|")))
         if (auto write = write_of_one(statement)) writes.push_back(std::move(*write));
     return writes;
 }
 
-std::vector<std::string> words_outside_texts(std::string_view sql) {
-    return tokens_of(sql, Naming::current, "");
-}
+std::vector<std::string> words_outside_texts(std::string_view sql) { return tokens_of(sql, ""); }
 
-std::string statement_name(std::string_view sql, Naming naming) {
+std::string statement_name(std::string_view sql) {
     Named heaviest;
-    for (const Tokens& statement : statements_in(tokens_of(sql, naming)))
-        if (Named named = name_of_one(statement, naming); named.weight > heaviest.weight)
+    for (const Tokens& statement : statements_in(tokens_of(sql)))
+        if (Named named = name_of_one(statement); named.weight > heaviest.weight)
             heaviest = std::move(named);
     return heaviest.name;
 }
 
-std::vector<std::string> former_statement_names(std::string_view sql) {
-    std::vector<std::string> names = {statement_name(sql, Naming::released)};
-    if (std::string name = statement_name(sql, Naming::of_release_0_7);
-        name != names.front() && name != statement_name(sql))
-        names.push_back(std::move(name));
-    return names;
-}
-
 std::vector<std::string> statement_columns(std::string_view sql) {
-    Tokens tokens = tokens_of(sql, Naming::current, all_signs);
+    Tokens tokens = tokens_of(sql, all_signs);
     std::erase(tokens, "");
     const std::string name = statement_name(sql);
     const std::string verb = name.substr(0, name.find(' '));
@@ -427,7 +411,7 @@ std::vector<std::string> statement_columns(std::string_view sql) {
 }
 
 bool is_query(std::string_view text) {
-    const Tokens tokens = tokens_of(text, Naming::current);
+    const Tokens tokens = tokens_of(text);
     if (tokens.size() < 2) return false;
     const std::string verb = sim::upper_case(tokens.front());
     return verb == "SELECT" || verb == "WITH" || verb == "TABLE" || verb == "VALUES";

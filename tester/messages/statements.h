@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -9,16 +8,9 @@
 
 namespace redeliver::tester {
 
-/// Stored files have the names that earlier releases gave. The first releases misread quoted
-/// schemas and FOR UPDATE. Release 0.7 found no table after `plans.*`, in a subquery or in a WITH
-/// clause.
-enum class Naming : std::uint8_t { current, of_release_0_7, released };
-
 /// The name of SQL statements as a step: `INSERT payments`, `SELECT users`, `COMMIT`. Of several
 /// statements, one that ends a transaction counts most, then one that writes, then one that reads.
-std::string statement_name(std::string_view sql, Naming naming = Naming::current);
-/// The names that earlier releases gave the same statements.
-std::vector<std::string> former_statement_names(std::string_view sql);
+std::string statement_name(std::string_view sql);
 /// The columns that the first write sets or inserts, or else those that the WHERE clause compares.
 std::vector<std::string> statement_columns(std::string_view sql);
 

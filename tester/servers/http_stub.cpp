@@ -43,8 +43,7 @@ constexpr model::WorkerFault slow_reply = {
     .sentence = "the HTTP stub answers {} only after a long time",
     .before = execute_call,
     .after = hold_its_reply,
-    .needs_clock = true,
-    .generation = 6};
+    .needs_clock = true};
 constexpr std::array stub_faults = {failed_call, slow_call, slow_reply};
 
 std::string field_of(const model::http::Request& request, const std::string& name) {
@@ -170,7 +169,6 @@ public:
         using Role = model::Request::Role;
         client.request = {.role = http.error.empty() ? Role::ordinary : Role::setup,
                           .name = name,
-                          .former_names = {http.method + " " + path},
                           .shape = {name},
                           .texts = texts_of(http),
                           .access = model::access_of_http(http.method),
@@ -180,7 +178,6 @@ public:
         std::erase_if(client.secret_headers, [](const auto& header) {
             return secrets_in_data(header.first, header.second).empty();
         });
-        if (!host.empty()) client.request.former_names.push_back(name);
         return &client.request;
     }
 

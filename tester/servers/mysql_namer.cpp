@@ -149,8 +149,7 @@ public:
                                           static_cast<unsigned char>(bytes[packet_head])));
             return request;
         }
-        request.name = statement_name(request.line, Naming::current);
-        request.former_names = {statement_name(request.line, Naming::of_release_0_7)};
+        request.name = statement_name(request.line);
         request.access = statement_access(request.line);
         request.locks_rows = locks_rows(request.line);
         awaited_ = Awaited::result;

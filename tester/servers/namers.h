@@ -32,7 +32,6 @@ public:
         /// See `model::Request`.
         model::Access access = model::Access::unknown;
         bool locks_rows = false;
-        std::vector<std::string> former_names = {};
     };
     struct Reply {
         /// Equal for two replies of the same kind: `no rows`, `200`.

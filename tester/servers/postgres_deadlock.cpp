@@ -13,16 +13,14 @@ constexpr std::array postgres_table = {
     model::WorkerFault{.name = "deadlock",
                        .sentence = "PostgreSQL aborts {} with a deadlock error",
                        .before = model::inject_and_disturb,
-                       .is_default = false,
-                       .generation = 5},
+                       .is_default = false},
     model::WorkerFault{.name = "silent connection",
                        .sentence = "the connections to PostgreSQL go silent {}",
                        .before = [](model::FaultControls& controls) { controls.silence(); },
                        .site = model::WorkerFault::Site::any_step,
                        .if_executed = model::WorkerFault::IfExecuted::fires,
                        .needs_clock = true,
-                       .is_default = false,
-                       .generation = 6}};
+                       .is_default = false}};
 
 /// Each is a letter, a length of four bytes that counts itself, and a body.
 std::vector<std::string_view> split_postgres_messages(std::string_view bytes) {

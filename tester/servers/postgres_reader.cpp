@@ -64,7 +64,6 @@ struct StatementFacts {
     std::string name;
     model::Access access;
     bool locks_rows;
-    std::vector<std::string> former_names;
 };
 
 /// A poll sends the same long statement thousands of times. The result is valid until the next
@@ -79,8 +78,7 @@ const StatementFacts& facts_of(const std::string& sql) {
         bytes = 0;
     }
     bytes += sql.size();
-    return known[sql] = {statement_name(sql), statement_access(sql), locks_rows(sql),
-                         former_statement_names(sql)};
+    return known[sql] = {statement_name(sql), statement_access(sql), locks_rows(sql)};
 }
 
 }  // namespace
@@ -221,7 +219,6 @@ PostgresReader::Batch PostgresReader::finish() {
     request.name = facts.name;
     request.access = facts.access;
     request.locks_rows = facts.locks_rows;
-    request.former_names = facts.former_names;
     request.line = model::line_of_words(executed_);
     if (!values_.empty()) request.line += " with " + model::line_of_words(values_);
     values_.clear();

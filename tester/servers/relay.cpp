@@ -74,7 +74,6 @@ public:
         using Role = model::Request::Role;
         client.request = {.role = next.name.empty() ? Role::setup : Role::ordinary,
                           .name = next.name,
-                          .former_names = next.former_names,
                           .shape = {next.name, next.line},
                           .texts = {client.input.substr(0, next.size)},
                           .continues_transaction = next.continues_transaction,

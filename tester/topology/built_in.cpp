@@ -174,10 +174,8 @@ Topology topology_of(const Options& options) {
     } else {
         add_servers_of_worker(options, topology.servers);
     }
-    topology.has_open_ends =
-        options.replayed ? options.replayed->has_open_ends : options.fault_generation > 5;
-    topology.may_share_group =
-        options.replayed ? options.replayed->has_one_group : options.fault_generation > 6;
+    topology.has_open_ends = !options.replayed || options.replayed->has_open_ends;
+    topology.may_share_group = !options.replayed || options.replayed->has_one_group;
     if (topology.has_open_ends && asks_for_silence(options))
         for (ServerSpec& server : topology.servers)
             if (server.name == "PostgreSQL")

@@ -12,6 +12,7 @@
 #include "scenarios/json/parse.h"
 #include "scenarios/json/value.h"
 #include "tester/checks/answers.h"
+#include "tester/topology/case_migration.h"
 #include "tester/topology/option_table.h"
 #include "tester/topology/topology.h"
 
@@ -27,14 +28,18 @@ constexpr std::string_view version_key = "worker_case";
 
 constexpr std::uint32_t any = std::numeric_limits<std::uint32_t>::max();
 
-PlannedFault read_fault(Reader in) {
+/// Adds the fault's position to `patterns` if its step is a pattern.
+PlannedFault read_fault(Reader in, std::size_t position, std::set<std::size_t>& patterns) {
     std::vector<std::string_view> kinds;
     for (const Fault fault : every_fault()) kinds.push_back(fault.name);
     PlannedFault read{};
     read.at.command = in.text("command").value_or("");
     read.at.service = in.text("service").value_or("");
     in.number("message", read.at.message, {0, any});
-    in.number("occurrence", read.at.occurrence, {1, any});
+    bool is_pattern = false;
+    in.boolean("pattern", is_pattern);
+    if (is_pattern) patterns.insert(position);
+    in.number("occurrence", read.at.occurrence, {is_pattern ? 0U : 1U, any});
     in.boolean("inferred", read.at.is_inferred);
     read.fault = every_fault()[in.choose("kind", 0, kinds)];
     std::uint32_t request = 1;
@@ -72,10 +77,11 @@ PlannedFault read_fault(Reader in) {
     return read;
 }
 
-Value fault_value(const PlannedFault& planned) {
+Value fault_value(const PlannedFault& planned, bool is_pattern) {
     Value fault = scenarios::json::object_value();
     put(fault, "kind", text_value(std::string(planned.fault.name)));
     put(fault, "command", text_value(planned.at.command));
+    if (is_pattern) put(fault, "pattern", Value{.kind = Value::Kind::boolean, .text = "true"});
     if (!planned.at.service.empty()) put(fault, "service", text_value(planned.at.service));
     put(fault, "message", number_value(planned.at.message));
     put(fault, "occurrence", number_value(planned.at.occurrence));
@@ -122,68 +128,11 @@ FlowOperation read_operation(Reader& in, std::size_t flows) {
     return operation;
 }
 
-bool came_with_kafka(Fault fault) {
-    return fault.name == "killed late" || fault.name == "expelled" || fault.name == "joined";
-}
-
-/// The oldest version that can hold the case. Version 2 adds several faults, faults at start-up and
-/// OVERTAKEN. Version 3 adds inferred steps and newer options. Version 4 adds outages, messages
-/// that are published twice, empty restarts, DEAF and the options for time. Version 5 adds Kafka.
-/// Version 6 adds producers, values from files, brokers with queues, and the fence. Version 7 adds
-/// the third generation of faults, several inputs, a chosen key and LATE. Version 8 adds
-/// applications, the mail server, relays, hosts and TLS. Version 9 adds `env_file` and
-/// `allow_paths`, and version 10 `prepare`, `checks`, `compare_files` and CHECK. Version 11 adds
-/// several requests, and the fourth generation of faults. Version 12 adds `claims`, and version 13
-/// flows and `no_tls`. Version 14 adds schedules, and the fifth generation of faults. Version 15
-/// adds the sixth, with its claims and lengths. Version 16 adds `one_group`, `statement` and the
-/// seventh's claims.
-std::uint64_t version_of(const Case& recorded) {
-    const Setup& setup = recorded.setup;
-    const TrialPlan plan = {.fault = recorded.fault, .then = recorded.then};
-    int generation = 1;
-    for (const PlannedFault& each : faults_of(plan))
-        generation = std::max(generation, first_row(each.fault).generation);
-    const std::vector<FlowRequest>& requests = setup.operation.requests;
-    const bool has_new_keys = !requests.empty() && std::ranges::count(requests, requests[0]) > 1;
-    if (generation_of(setup.claims) > 6 || recorded.has_one_group || !recorded.statement.empty())
-        return 16;
-    if (std::max(generation, generation_of(setup.claims)) > 5 || recorded.has_open_ends ||
-        has_new_keys)
-        return 15;
-    if (generation > 4 || setup.is_scheduled || plan.only_watches_schedule()) return 14;
-    if (setup.has_flows() || setup.refuses_tls) return 13;
-    if (!setup.claims.empty()) return 12;
-    if (generation > 3 || setup.requests.size() > 1) return 11;
-    if (setup.prepare || !setup.checks.empty() || !setup.compared_files.empty()) return 10;
-    if (setup.env_file || !setup.allowed_paths.empty()) return 9;
-    if (setup.is_application() || setup.has_smtp || !setup.relays.empty() || !setup.hosts.empty() ||
-        setup.has_tls || !setup.ca_files.empty() || setup.answers)
-        return 8;
-    if (generation > 2 || !setup.inputs.empty() || setup.key || setup.within) return 7;
-    if ((!setup.is_redis() && !setup.is_kafka()) || setup.is_isolated ||
-        !setup.allowed_ports.empty() || setup.is_producer ||
-        (setup.message + setup.poison.value_or("")).find("@hex=") != std::string::npos)
-        return 6;
-    if (setup.broker || !setup.topics.empty() ||
-        std::ranges::any_of(faults_of(plan), came_with_kafka, &PlannedFault::fault))
-        return 5;
-    if (setup.is_real_time || setup.horizon || recorded.breach.promise == Promise::none_deaf ||
-        generation == 2)
-        return 4;
-    if (setup.effects_output || setup.start_timeout || has_single_message(plan) ||
-        (setup.message + setup.poison.value_or("")).find("{n:") != std::string::npos)
-        return 3;
-    const bool is_new = !recorded.then.empty() ||
-                        (recorded.fault && recorded.fault->at.message == 0) ||
-                        recorded.breach.promise == Promise::none_overtaken;
-    return is_new ? 2 : 1;
-}
-
 }  // namespace
 
 std::string write_case(const Case& recorded) {
     Value document = scenarios::json::object_value();
-    put(document, std::string(version_key), number_value(version_of(recorded)));
+    put(document, std::string(version_key), number_value(case_version));
     write_options({.setup = recorded.setup}, OptionInfo::Scope::setup, document);
     write_operation(recorded.setup.operation, document);
     Value answers = scenarios::json::list_value();
@@ -195,11 +144,14 @@ std::string write_case(const Case& recorded) {
         put(document, "open_ends", Value{.kind = Value::Kind::boolean, .text = "true"});
     if (recorded.has_one_group)
         put(document, "one_group", Value{.kind = Value::Kind::boolean, .text = "true"});
-    if (recorded.fault) put(document, "fault", fault_value(*recorded.fault));
+    if (recorded.fault)
+        put(document, "fault", fault_value(*recorded.fault, recorded.patterns.contains(0)));
     if (!recorded.statement.empty()) put(document, "statement", text_value(recorded.statement));
     if (!recorded.then.empty()) {
         Value then = scenarios::json::list_value();
-        for (const PlannedFault& each : recorded.then) then.children.push_back(fault_value(each));
+        for (const PlannedFault& each : recorded.then)
+            then.children.push_back(
+                fault_value(each, recorded.patterns.contains(then.children.size() + 1)));
         put(document, "then", std::move(then));
     }
 
@@ -211,11 +163,13 @@ std::string write_case(const Case& recorded) {
 }
 
 Case read_case(std::string_view text, const std::string& file) {
-    const Value document = scenarios::json::parse(text, file);
+    const Value document = migrated_case(scenarios::json::parse(text, file));
     Reader in(file, document);
-    std::uint32_t version = 0;
+    std::uint64_t version = case_version;
     in.number(version_key, version, {1, any});
-    if (version == 0) in.reject("", fmt::format("key '{}' is missing", version_key));
+    if (!document.find(version_key) && !document.find("breach"))
+        in.reject("",
+                  fmt::format("key '{}' is missing, so this is no case of a test", version_key));
     if (version > case_version)
         in.reject(
             version_key,
@@ -238,15 +192,15 @@ Case read_case(std::string_view text, const std::string& file) {
     in.boolean("one_group", recorded.has_one_group);
     recorded.statement = in.text("statement").value_or("");
     if (const Value* const planned = in.take("fault"))
-        recorded.fault = read_fault({file, *planned, "/fault"});
+        recorded.fault = read_fault({file, *planned, "/fault"}, 0, recorded.patterns);
     if (const Value* const then = in.take("then")) {
         if (then->kind != Value::Kind::list || !recorded.fault)
             in.reject("then",
                       fmt::format("found {}, allowed is a list of faults, together with 'fault'",
                                   describe(*then)));
         for (std::size_t i = 0; i < then->children.size(); ++i)
-            recorded.then.push_back(
-                read_fault({file, then->children[i], fmt::format("/then/{}", i)}));
+            recorded.then.push_back(read_fault(
+                {file, then->children[i], fmt::format("/then/{}", i)}, i + 1, recorded.patterns));
     }
     // A trial sends the requests that its fault names.
     const auto requests = static_cast<std::uint32_t>(

@@ -8,8 +8,7 @@
 
 namespace redeliver::tester {
 
-/// The newest version, of those that can be read. What the first one can say is still written so.
-inline constexpr std::uint64_t case_version = 16;
+inline constexpr std::uint64_t case_version = 17;
 
 /// The command is not in it: it is typed behind `--`.
 std::string write_case(const Case& recorded);

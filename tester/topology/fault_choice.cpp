@@ -6,8 +6,6 @@
 #include <algorithm>
 #include <iterator>
 
-#include "tester/endings/questions.h"
-
 namespace redeliver::tester {
 namespace {
 
@@ -52,16 +50,12 @@ FaultChoice choose_faults(const Options& options, const Topology& topology) {
     std::vector<Fault>& faults = choice.faults;
     if (faults.empty()) faults = default_faults(options.setup, topology);
     std::vector<std::string_view> by_option;
-    std::vector<std::string_view> by_age;
     std::erase_if(faults, [&](Fault fault) {
         const bool is_unwanted =
             std::ranges::count(options.without, fault) > 0 ||
             (options.only.empty() && std::ranges::count(options.without, base_of(fault)) > 0);
-        const bool is_too_new = options.only.empty() &&
-                                first_row(fault).generation > options.fault_generation &&
-                                std::ranges::count(options.with, fault) == 0;
-        if (is_unwanted || is_too_new) (is_unwanted ? by_option : by_age).push_back(fault.name);
-        return is_unwanted || is_too_new;
+        if (is_unwanted) by_option.push_back(fault.name);
+        return is_unwanted;
     });
     std::vector<Fault> added = options.with;
     for (const Fault fault : {Fault::request_repeated, Fault::swapped})
@@ -86,32 +80,22 @@ FaultChoice choose_faults(const Options& options, const Topology& topology) {
             choice.optional.push_back(fault);
     }
 
-    const bool lacks_only_key = options.setup.has_request() && options.only.empty() &&
-                                std::ranges::count(faults, Fault::request_retried) == 0 &&
-                                std::ranges::count(options.without, Fault::request_retried) == 0 &&
-                                !options.setup.has_keyed_request();
     choice.may_retry_without_key =
-        lacks_only_key && options.fault_generation >= info_of(Claim::not_retried).generation;
-    if (lacks_only_key && !choice.may_retry_without_key)
-        by_age.emplace_back("retries without a key");
-
-    const bool lacks_failing_message =
+        options.setup.has_request() && options.only.empty() &&
+        std::ranges::count(faults, Fault::request_retried) == 0 &&
+        std::ranges::count(options.without, Fault::request_retried) == 0 &&
+        !options.setup.has_keyed_request();
+    choice.shows_failing_message =
         options.only.empty() && !options.setup.poison && !options.setup.is_producer &&
         std::ranges::count(faults, Fault::always_fails) +
                 std::ranges::count(options.without, Fault::always_fails) ==
             0;
-    choice.shows_failing_message =
-        lacks_failing_message &&
-        options.fault_generation >= info_of(Claim::may_be_dropped).generation;
 
-    std::vector<std::string> reasons;
-    if (!options.only.empty()) reasons.emplace_back("kinds of fault that --only leaves out");
-    if (options.only.empty() && !by_option.empty())
-        reasons.push_back(fmt::format("kinds of fault that --without leaves out: {}",
-                                      fmt::join(by_option, ", ")));
-    if (!by_age.empty())
-        reasons.push_back(fmt::format("{}, because {}", fmt::join(by_age, ", "), options.old_file));
-    choice.left_out = fmt::format("{}", fmt::join(reasons, "; "));
+    if (!options.only.empty())
+        choice.left_out = "kinds of fault that --only leaves out";
+    else if (!by_option.empty())
+        choice.left_out =
+            fmt::format("kinds of fault that --without leaves out: {}", fmt::join(by_option, ", "));
     return choice;
 }
 

@@ -31,7 +31,7 @@ OptionField shard_field() {
     }};
 }
 
-/// Files have a list only if there are several, as released versions read no other.
+/// Files have a list only if there are several.
 OptionField request_field() {
     return {.type = OptionField::Type::one_or_more,
             .set =

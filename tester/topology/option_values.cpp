@@ -10,6 +10,7 @@
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
 #include "scenarios/json/units.h"
+#include "tester/checks/accept_migration.h"
 #include "tester/messages/message_template.h"
 #include "tester/topology/hosts.h"
 #include "tester/topology/option_fields.h"
@@ -112,7 +113,7 @@ std::optional<Value> file_value(scenarios::json::Reader& in, const OptionInfo& o
     case OptionField::Type::accepted: break;
     }
     if (member.kind == Value::Kind::text) return member;
-    const std::vector<std::string> lines = in.text_list(option.key);
+    const std::vector<std::string> lines = migrated_accept_lines(in.text_list(option.key));
     scenarios::Place place = in.place(option.key);
     for (std::size_t i = 0; i < lines.size(); ++i) {
         place.line = member.children[i].line;

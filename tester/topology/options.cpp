@@ -153,12 +153,6 @@ void check_sharding(const Options& options) {
             *options.accepted));
 }
 
-void keep_generation_of(const std::string& accept_file, int generation, Options& options) {
-    if (generation >= options.fault_generation) return;
-    options.fault_generation = generation;
-    options.old_file = fmt::format("{} has no line 'version {}'", accept_file, accept_file_version);
-}
-
 void read_accept_files(Options& options, const ReadFile& read_file) {
     if (options.accepted) options.known = {};
     const std::string file = options.accepted.value_or(default_accept_file);
@@ -167,12 +161,8 @@ void read_accept_files(Options& options, const ReadFile& read_file) {
     const KnownBreaches known(text, file);
     if (options.accepted) {
         options.known = known;
-        keep_generation_of(file, known.fault_generation(), options);
     } else if (options.setup.is_application()) {
         options.known.read_all(text, file);
-        // The version of this file did not count before the sixth generation.
-        if (!known.empty())
-            keep_generation_of(file, std::max(known.fault_generation(), 5), options);
     } else {
         // Its violations are those of an application in the same folder.
         for (const auto& [claim, is_true] : known.answers())

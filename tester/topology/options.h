@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,12 +23,15 @@ struct Case {
     std::vector<PlannedFault> then = {};
     Clock clock = Clock::stands;
     Breach breach;
-    /// Its fault has a length or a place that came with the sixth generation.
+    /// See `Topology::has_open_ends`.
     bool has_open_ends = false;
     /// Its messages are in one group of a FIFO queue.
     bool has_one_group = false;
     /// The first words of the SQL at its first fault, or empty.
     std::string statement = {};
+    /// The positions of the faults whose step is a pattern, from 0. The occurrence of such a step
+    /// counts all steps that match. If it is 0, each of them is tried.
+    std::set<std::size_t> patterns = {};
     friend bool operator==(const Case&, const Case&) = default;
 };
 
@@ -67,9 +71,6 @@ struct Options {
     /// From --env-file.
     std::vector<EnvVariable> variables = {};
     std::optional<Case> replayed = {};
-    /// A file that is older than some kinds of fault leaves them out, and `old_file` says why.
-    int fault_generation = model::newest_fault_generation;
-    std::string old_file = {};
     /// The worker file, unless --ignore has replaced its list.
     std::optional<std::string> ignore_file = {};
     std::optional<std::string> worker_file = {};

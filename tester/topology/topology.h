@@ -75,7 +75,8 @@ struct Topology {
     /// Without the sandbox: the values that replace the user's own addresses of brokers.
     std::map<std::string, std::string> closed_addresses = {};
 
-    /// False for a file from before the sixth generation of faults, which keeps its lengths.
+    /// A reply is held until the worker gives up, and a connection to PostgreSQL may go silent. A
+    /// case says whether its trial was of this kind.
     bool has_open_ends = true;
     /// On a FIFO queue, a trial with a fault at its first message puts all messages into one group.
     bool may_share_group = true;

@@ -1,7 +1,6 @@
 #include "tester/topology/worker_file.h"
 
 #include <algorithm>
-#include <array>
 #include <set>
 #include <sstream>
 
@@ -9,6 +8,7 @@
 
 #include "scenarios/format/reader.h"
 #include "scenarios/json/parse.h"
+#include "tester/topology/file_version.h"
 #include "tester/topology/option_fields.h"
 
 namespace redeliver::tester {
@@ -17,23 +17,16 @@ namespace {
 using option_fields::encode;
 using scenarios::json::Value;
 
-/// A file without a version is of version 1. Version 2 adds `effects_output`, `start_timeout_s` and
-/// `{n:WIDTH}`. Version 3 adds `with`, `without`, `jobs`, `horizon_s` and `real_time`, and has
-/// outages and duplicates among its usual faults. Version 4 adds `broker` and `topics`,
-/// and version 5 `producer`, `queues`, `definitions`, `isolate` and `allow_ports`. Version 6 adds
-/// `inputs`, `key` and `within_s`, and the third generation of faults. Version 7 adds applications,
-/// `smtp` and `relays`, version 8 `env_file` and `allow_paths`, and version 9 `prepare`, `checks`,
-/// `compare_files`, `exhaustive` and accepted endings. Version 10 adds a list for `request`, and
-/// the fourth generation of faults. Version 11 adds `all_steps`, which older files imply.
-/// Version 12 adds `flows`, `operations` and `no_tls`. Version 13 adds `scheduled`, `webhooks`, and
-/// the fifth generation of faults. Version 14 has the sixth: retries of requests without a key, and
-/// questions about a worker's other writes. Version 15 has the seventh: a job that always fails,
-/// one message group on a FIFO queue, and their questions.
 constexpr std::uint32_t worker_file_version = 15;
-constexpr std::uint32_t first_version_with_sample = 11;
-/// The first version with each generation of faults.
-constexpr std::array<std::uint32_t, model::newest_fault_generation> generation_versions = {
-    1, 3, 6, 10, 13, 14, 15};
+
+Value migrated_worker_file(Value document) {
+    // Version 11 began to test a sample of the steps. All other versions only added keys.
+    constexpr std::uint32_t first_with_sample = 11;
+    if (version_in(document, "worker_file").value_or(first_with_sample) < first_with_sample &&
+        document.find("all_steps") == nullptr)
+        put(document, "all_steps", encode(true).value());
+    return document;
+}
 
 /// However long it is, so that it is easy to edit.
 std::string on_one_line(const Value& value) {
@@ -115,17 +108,11 @@ Value schema_of(const OptionField& field) {
 }  // namespace
 
 Options read_worker_file(std::string_view text, const std::string& file) {
-    const Value document = scenarios::json::parse(text, file);
+    const Value document = migrated_worker_file(scenarios::json::parse(text, file));
     scenarios::json::Reader in(file, document);
     Options options;
-    std::uint32_t version = 1;
+    std::uint32_t version = worker_file_version;
     in.number("worker_file", version, {1, worker_file_version});
-    options.has_all_steps = version < first_version_with_sample;
-    if (version < generation_versions.back()) {
-        options.fault_generation = static_cast<int>(
-            std::ranges::upper_bound(generation_versions, version) - generation_versions.begin());
-        options.old_file = fmt::format("{} has no \"worker_file\": {}", file, worker_file_version);
-    }
     if (!document.find("services") && !document.find("procfile")) in.require({"command"});
     read_options(in, OptionInfo::Scope::other, options);
     if (const Value* const command = in.take("command");
@@ -173,7 +160,7 @@ std::string worker_file_schema() {
     using scenarios::json::text_value;
     Value properties = scenarios::json::object_value();
     Value version = schema_of({.type = OptionField::Type::number, .most = worker_file_version});
-    put(version, "description", text_value("the version of this format (default 1)"));
+    put(version, "description", text_value("the version of this format (default: the newest)"));
     put(properties, "worker_file", version);
     for (const OptionInfo& option : option_table()) {
         if (option.key.empty()) continue;

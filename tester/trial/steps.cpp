@@ -155,21 +155,15 @@ void Steps::add_server_faults(StepTraits& traits, const model::Server& server, c
 std::vector<Step> Steps::addresses_of(const Step& step, const Exchange& exchange,
                                       const model::Request& request) {
     std::vector<Step> addresses = {step};
-    std::vector<std::string>& former_names = trial_.record.traits.at(step).former_names;
-    for (const std::string& each : request.former_names) {
-        const bool has_key = !request.target.empty() && each.starts_with(request.name + " ");
-        const std::string former =
-            has_key ? inferred_name(
-                          {.name = request.name, .target = each.substr(request.name.size() + 1)})
-                    : ledger_.tracker().generalised(each);
-        // An inferred step is named after its target, if it has one.
-        if ((step.is_inferred && !request.target.empty()) ||
-            std::ranges::count(former_names, former) > 0)
-            continue;
-        addresses.push_back({former, step.message,
-                             ++former_occurrences_[{former + step.service, step.message}],
-                             step.is_inferred, step.service, step.request});
-        if (former != step.command) former_names.push_back(former);
+    std::vector<std::string>& batch_names = trial_.record.traits.at(step).batch_names;
+    for (const std::string& each : request.batch_names) {
+        const std::string name = ledger_.tracker().generalised(each);
+        // An inferred step is named after its target.
+        if (step.is_inferred || std::ranges::contains(batch_names, name)) continue;
+        addresses.push_back({name, step.message,
+                             ++batch_occurrences_[{name + step.service, step.message}], false,
+                             step.service, step.request});
+        if (name != step.command) batch_names.push_back(name);
     }
     if (!matches_batches_) return addresses;
     std::set<std::uint32_t> batch(exchange.messages.begin(), exchange.messages.end());

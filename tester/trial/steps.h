@@ -58,7 +58,7 @@ private:
     Requests& requests_;
     CommitWatch& commits_;
     bool matches_batches_ = false;
-    std::map<std::pair<std::string, std::uint32_t>, std::uint32_t> former_occurrences_;
+    std::map<std::pair<std::string, std::uint32_t>, std::uint32_t> batch_occurrences_;
     /// Which process had the first step of each name for a message.
     std::map<std::pair<std::string, std::uint32_t>, ClientId> first_senders_;
     /// The worker behind each consumer name.

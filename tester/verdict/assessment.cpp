@@ -18,9 +18,6 @@
 namespace redeliver::tester {
 namespace {
 
-/// The later ones are those of older releases. See `Record::literal`.
-enum class Reading : std::uint8_t { usual, without_best_effort, literal };
-
 /// An attempt that a fault ends may have no step of its own. Any other repeats some step.
 std::size_t extra_attempts_in(const TrialPlan& plan, const Record& record, const Record& baseline) {
     std::map<std::string, std::ptrdiff_t> repeats;
@@ -34,8 +31,8 @@ std::size_t extra_attempts_in(const TrialPlan& plan, const Record& record, const
 class Assessment {
 public:
     Assessment(const TrialPlan& plan, const Setup& setup, const References& references,
-               Record& record, Reading reading)
-        : plan_(plan), setup_(setup), references_(references), record_(record), reading_(reading) {}
+               Record& record)
+        : plan_(plan), setup_(setup), references_(references), record_(record) {}
 
     void complete(const RandomCells& random_cells) {
         // Reports count the request as message 1, and its data as the one effect of that.
@@ -64,8 +61,6 @@ public:
         if (setup_.horizon < model::TimeLimits().horizon) result_.short_horizon = setup_.horizon;
         add_events();
     }
-
-    bool has_best_effort() const { return has_best_effort_; }
 
 private:
     Comparison& comparison() { return result_; }
@@ -157,8 +152,7 @@ private:
         if (result_.ending().rows.empty()) return;
         circumstances.best_effort =
             best_effort_places(*reference_, baseline, record_, setup_.claims);
-        has_best_effort_ = !circumstances.best_effort.empty();
-        if (!has_best_effort_) return;
+        if (circumstances.best_effort.empty()) return;
         const std::vector<TableDifference> before = result_.differences;
         compare_with_reference(writes, circumstances);
         if (!circumstances.has_failed || result_.ending().rows.empty()) return;
@@ -177,14 +171,13 @@ private:
             .was_retried = plan_.has(Fault::request_retried),
             .has_success = !succeeded_calls(result_.calls).empty(),
             .extra_attempts = extra_attempts_in(plan_, record_, baseline),
-            .answers = &setup_.claims,
-            .is_literal = reading_ == Reading::literal};
+            .answers = &setup_.claims};
         if (!compare_with_reference(writes, circumstances)) return;
         if (record_.has_worker_clock && !setup_.is_scheduled) measure_delay(writes);
-        if (reading_ == Reading::usual) allow_best_effort(writes, baseline, circumstances);
+        allow_best_effort(writes, baseline, circumstances);
         name_what_controls_excuse(writes, circumstances);
         // Several requests may rightly leave a key that one of them has filled.
-        if (plan_.fault && reading_ == Reading::usual && references_.has_baseline_order(result_))
+        if (plan_.fault && references_.has_baseline_order(result_))
             check_stale_keys(*reference_, writes,
                              setup_.horizon.value_or(std::chrono::ceil<std::chrono::seconds>(
                                  model::TimeLimits().horizon)),
@@ -364,8 +357,6 @@ private:
     const Setup& setup_;
     const References& references_;
     Record& record_;
-    Reading reading_;
-    bool has_best_effort_ = false;
     ApplicationResult& result_ = record_.application.value();
     References::Pointer reference_ =
         plan_.awaits_later_timers ? references_.late() : references_.baseline();
@@ -376,19 +367,7 @@ private:
 Record assess(const TrialPlan& plan, Record record, const Setup& setup,
               const References& references, const RandomCells& random_cells) {
     if (record.ending == Record::Ending::undecided) return record;
-    const Record raw = plan.fault ? record : Record();
-    Assessment usual(plan, setup, references, record, Reading::usual);
-    usual.complete(random_cells);
-    const ApplicationResult& result = record.application.value();
-    if (!plan.fault || (result.assumptions.empty() && result.ending().rows.empty())) return record;
-    for (const Reading reading : {Reading::literal, Reading::without_best_effort}) {
-        if (reading == Reading::without_best_effort && !usual.has_best_effort()) continue;
-        Record older = raw;
-        Assessment(plan, setup, references, older, reading).complete(random_cells);
-        if (ending_in(older) == result.ending()) continue;
-        older.literal = record.literal;
-        record.literal = std::make_shared<const Record>(std::move(older));
-    }
+    Assessment(plan, setup, references, record).complete(random_cells);
     return record;
 }
 

@@ -42,7 +42,6 @@ void drop_violations(Record& record, Rule rule, const std::string& what) {
     record.left.clear();
     record.ended.clear();
     record.deaf.clear();
-    record.literal.reset();
     excuse(result, rule, what);
 }
 

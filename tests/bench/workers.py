@@ -32,7 +32,7 @@ CASES = {
     "celery": ("workers/celery", REQUIREMENTS, "./test.sh right {}"),
     "dramatiq": ("workers/dramatiq", REQUIREMENTS, "./test.sh right {}"),
     "bullmq": ("workers/bullmq", "npm ci --silent", "./test.sh right {}"),
-    "shop": ("shop", REQUIREMENTS, "env -C repaired redeliver test old.json --accept ../mail.txt {}"),
+    "shop": ("shop", REQUIREMENTS, "env -C repaired redeliver test worker.json --accept ../mail.txt {}"),
     "spring": ("orders", "cd spring && mvn --quiet package", "spring/test.sh repaired {}"),
 }
 # Commit 6a69ffc9 reports the second mail that the shop cannot avoid.
@@ -61,9 +61,6 @@ def install(name: str) -> Path:
         (folder / "installed").touch()
     if name == "shop":
         (folder / "mail.txt").write_text(SECOND_MAIL)
-        # Both builds read version 7, and then try the same kinds of fault.
-        options = (folder / "repaired/worker.json").read_text()
-        (folder / "repaired/old.json").write_text(options.replace('"worker_file": 11', '"worker_file": 7'))
     return folder
 
 

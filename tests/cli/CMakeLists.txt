@@ -10,6 +10,7 @@ add_layer_tests(cli
     TESTER
         churn_test.cpp
         compose_draft_test.cpp
+        released_files_test.cpp
         sandbox_test.cpp
         serve_test.cpp
         worker_folder_test.cpp

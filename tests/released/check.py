@@ -3,26 +3,21 @@
 
     tests/released/check.py REDELIVER [--prefix INSTALLED] [--add]
 
-This folder is frozen: what is in it never changes, but more can come.
+This folder has files of each released version of each stored format, and the programs of the last release's
+manual. What is in it never changes. tests/cli/released_files_test.cpp checks that the files open whole.
 
-    own-worker/     a project that uses an installed redeliver; built and run where --prefix names one
-    payments/       the same, with a system of its own and GoogleTest
+    payments/       a project with a system of its own; built and run against the redeliver that --prefix names
     systems/        the same, with a system on each simulated broker, and a broker that is written with part.h
     helpers/        programs that use the Python and npm packages; they run with the sources in packaging/
     workers/        workers and applications, with their worker files, cases, --accept and --answers files
     stories/        every story of the chat back end and some of each other system, as a user's own files
     cases/          cases that `run`, `explore` and `explain` wrote with --out
-    traces/         traces that `report` wrote, in versions 2 to 5
+    traces/         traces that `report` wrote, in versions 2 to 6
     course/         lessons and course.json, as `course --copy-lessons` wrote them
     course-0.5/     the same of release 0.5, with a lesson on a pipeline
     course-0.7/     lessons and course.json of release 0.7, in version 2
+    course-0.8/     the same of release 0.8, in version 3
     class/          exercises that `lesson --exercise` handed out, with the students' answers
-    journals/       journals of two shards, which every later build must refuse and leave as they are
-    shards/         the same for `redeliver test --shard`: the files that `merge` reads
-    journals-0.6/   journals of release 0.6, which only that build may merge or continue
-    shards-0.6/     the same for the shards of a test
-    journals-0.7/   journals of release 0.7, which only that build may merge or continue
-    shards-0.7/     the same for the shards of a test
     evidence/       output folders of tested applications, with only the files that `review` reads
     links/          playground links from the # on, each with a story and a failing trial
     expected.json   what the released program said of each of them
@@ -73,12 +68,6 @@ HERE = Path(__file__).resolve().parent
 SEEDS = 5
 # Stands in command lines for what cannot be found, so that the program ends once it has read them.
 NOWHERE = "no-such-thing"
-# The commit of the build that wrote shards/.
-SHARD_WRITER = "4b986740fd38"
-# The commit of the build that wrote journals-0.6/ and shards-0.6/.
-RELEASE_0_6 = "4ac628598058"
-# The commit of the build that wrote journals-0.7/ and shards-0.7/.
-RELEASE_0_7 = "b9bc6c890a6f"
 # surface.json lists findings in this order, so add new ones at the end.
 FINDINGS = (
     "LOST", "TWICE", "STUCK", "TAKEN", "ENDED", "OVERTAKEN", "DEAF", "LATE", "HALF DONE", "DIFFERENT",
@@ -166,7 +155,8 @@ def trace(program: Program, file: Path) -> Answer:
 
 def accepted(program: Program, line: str) -> Answer:
     """An unknown flag or value is refused before what cannot be found is looked for."""
-    said = program.run(*shlex.split(line))
+    with tempfile.TemporaryDirectory() as folder:
+        said = program.run(*shlex.split(line), folder=Path(folder))
     understood = said.exit == 64 and f"'{NOWHERE}'" in said.err
     return {"answer": "accepted" if understood else said.err.strip() or f"exit code {said.exit}"}
 
@@ -249,50 +239,6 @@ def review(program: Program, line: str) -> Answer:
     }
 
 
-def contents(folder: Path) -> dict[Path, bytes]:
-    return {each: each.read_bytes() for each in folder.rglob("*") if each.is_file()}
-
-
-def journals(program: Program) -> Answer:
-    """Only the build that wrote a journal reads it. Another build must say which one that is."""
-    answer: Answer = {}
-    for line in ("merge shards", "run standard --seeds 200 --shard 1/2 --out shards"):
-        with tempfile.TemporaryDirectory() as folder:
-            copy = shutil.copytree(HERE / "journals", Path(folder, "shards"))
-            said = program.run(*line.split(), folder=Path(folder))
-            kept = all(
-                (copy / each.name).read_bytes() == each.read_bytes() for each in HERE.glob("journals/*")
-            )
-        answer[line] = {"exit": said.exit, "names the build": "afdbe1a" in said.err, "keeps the files": kept}
-    return answer
-
-
-def worker_shards(program: Program) -> Answer:
-    """Only the build that wrote the shards of a test merges them. Another build must say why it refuses."""
-    with tempfile.TemporaryDirectory() as folder:
-        copy = shutil.copytree(HERE / "shards", Path(folder, "shards"))
-        before = contents(copy)
-        said = program.run("merge", "shards", folder=Path(folder))
-        kept = contents(copy) == before
-    says_why = SHARD_WRITER in said.err or "version 2" in said.err
-    return {"exit": said.exit, "names the build or version": says_why, "keeps the files": kept}
-
-
-def writer_only(program: Program, source: str, writer: str, version: int, line: str) -> Answer:
-    """The build `writer` reads these shards. Any other refuses them, and names that build or the version."""
-    with tempfile.TemporaryDirectory() as folder:
-        copy = shutil.copytree(HERE / source, Path(folder, "shards"))
-        before = contents(copy)
-        said = program.run(*line.split(), folder=Path(folder))
-        kept = contents(copy) == before
-    if program.run("version", "--json").json().get("commit") == writer:
-        is_right = said.exit in (0, 1, 2)
-    else:
-        is_right = said.exit == 64 and (writer in said.err or f"version {version}" in said.err)
-    problem = None if is_right else f"exit code {said.exit}: {said.err.strip()}"
-    return {"problem": problem, "keeps the files": kept}
-
-
 def points(program: Program, student: str) -> Answer:
     """The columns of the grader's CSV file, and the points in them."""
     with tempfile.TemporaryDirectory() as folder:
@@ -333,14 +279,6 @@ def builds(project: str, prefix: Path, build: str) -> bool:
             print(done.stdout, done.stderr, file=sys.stderr)
             return False
     return True
-
-
-def own_worker(prefix: Path) -> Answer:
-    with tempfile.TemporaryDirectory() as build:
-        if not builds("own-worker", prefix, build):
-            return {"built": False}
-        said = Program(Path(build, "own-worker")).run()
-    return {"built": True, "exit": said.exit, "says": said.out}
 
 
 def payments(prefix: Path) -> Answer:
@@ -473,22 +411,6 @@ def main() -> int:
         ("reviews", review),
     ):
         check(surface, group, {line: partial(ask, program, line) for line in surface.groups[group]})
-    check(expected, "journals", {"version 1": partial(journals, program)})
-    if program.run("version", "--json").json().get("commit") != SHARD_WRITER:
-        check(expected, "shards", {"version 2": partial(worker_shards, program)})
-    journal_2 = partial(writer_only, program, "journals-0.6", RELEASE_0_6, 2)
-    journal_3 = partial(writer_only, program, "journals-0.7", RELEASE_0_7, 3)
-    shards: dict[str, Callable[[], Answer]] = {
-        "merge journal 2": partial(journal_2, "merge shards"),
-        "continue journal 2": partial(
-            journal_2, "explore locked-update --only crash --shard 1/2 --out shards"
-        ),
-        "merge shard 5": partial(writer_only, program, "shards-0.6", RELEASE_0_6, 5, "merge shards"),
-        "merge journal 3": partial(journal_3, "merge shards"),
-        "continue journal 3": partial(journal_3, "run four-promises --seeds 4 --shard 1/2 --out shards"),
-        "merge shard 6": partial(writer_only, program, "shards-0.7", RELEASE_0_7, 6, "merge shards"),
-    }
-    check(expected, "writer-only", shards)
     check(expected, "class", {each: partial(points, program, each) for each in ("ada", "grace")})
     module = "node_modules/redeliver"
     helpers: dict[str, Callable[[], Answer]] = {
@@ -501,7 +423,6 @@ def main() -> int:
     check(expected, "helpers", helpers)
     if options.prefix:
         prefix = options.prefix.resolve()
-        check(expected, "own-worker", {"own-worker": partial(own_worker, prefix)})
         check(expected, "payments", {"payments": partial(payments, prefix)})
         check(expected, "systems", {"systems": partial(systems, prefix)})
     if options.add:

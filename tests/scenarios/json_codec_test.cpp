@@ -370,7 +370,7 @@ TEST(CaseJson, ForgetsNoMember) {
     json::Collector collector{members};
     json::case_fields(collector, recorded);
 
-    EXPECT_EQ(keys_under(members, ""), arity<Case>() - 1) << "ends_faults_in_time is not stored";
+    EXPECT_EQ(keys_under(members, ""), arity<Case>());
     EXPECT_EQ(keys_under(members, "/plan"), arity<Plan>());
 }
 

@@ -41,6 +41,7 @@ add_layer_tests(tester
         network_fence_test.cpp
         page_recorder_test.cpp
         postgres_reader_test.cpp
+        migration_test.cpp
         process_runner_test.cpp
         promises_test.cpp
         questions_test.cpp

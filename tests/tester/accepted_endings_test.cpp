@@ -38,7 +38,7 @@ std::string file_for(const Breach& breach) {
 
 TEST(AcceptedEndings, AnEndingIsValidUnderAnyFaultAndAcceptsNoOther) {
     const std::string text = file_for(breach_of(7, saga(7, "cancelled", "POST /refunds")));
-    EXPECT_THAT(text, HasSubstr("version 12\n"));
+    EXPECT_THAT(text, HasSubstr("version 13\n"));
     EXPECT_THAT(text, HasSubstr("  extra in POST /refunds: amount=~980 at=<time> order={key}\n"));
     const KnownBreaches known(text, "accept.txt");
     const auto accepts = [&](const Writes& writes, bool has_failed = false) {
@@ -77,10 +77,29 @@ TEST(AcceptedEndings, OnlyAnOlderEndingIgnoresALostHeader) {
     };
     const Writes refunded = saga(7, "cancelled", "POST /refunds");
     const std::string text = file_for(breach(signed_saga(refunded)));
-    const KnownBreaches older(replaced(text, "version 12", "version 7"), "accept.txt");
+    const KnownBreaches older(replaced(text, "version 13", "version 7"), "accept.txt");
     EXPECT_FALSE(KnownBreaches(text, "accept.txt").has(breach(refunded), {}));
     EXPECT_TRUE(older.has(breach(refunded), {}));
     EXPECT_FALSE(older.has(breach(saga(7)), {}));
+}
+
+TEST(AcceptedEndings, NeedNoLineThatTheComparisonExcuses) {
+    const KnownBreaches known(
+        "ending  the request succeeds\n"
+        "  different in orders: status=cancelled updated_at=<time>\n"
+        "  extra in audit: what=retry\n",
+        "accept.txt");
+    const auto accepts = [&](const std::set<std::string>& excused) {
+        const RowDifference row = {.how = RowDifference::How::different,
+                                   .table = "orders",
+                                   .cells = {{"status", "cancelled"}}};
+        return known.has(
+            {.promise = Promise::none_different, .ending = {.rows = {row}, .excused = {excused}}},
+            {});
+    };
+    EXPECT_TRUE(accepts({"orders.updated_at", "audit"}));
+    EXPECT_FALSE(accepts({"orders.updated_at"}));
+    EXPECT_FALSE(accepts({"audit"}));
 }
 
 TEST(AcceptedEndings, AnyTextSurvivesTheFile) {
@@ -104,7 +123,7 @@ TEST(AcceptedEndings, AnOldLineStillAcceptsAnyDamageAtItsStep) {
 TEST(AcceptedEndings, AnAnswerOfBestEffortIsKeptButNotProposed) {
     const KnownBreaches known("version 11\nyes  Redis metrics is best effort\n", "accept.txt");
     EXPECT_EQ(KnownBreaches(known.text(), "shard").answers().size(), 1U);
-    const std::string proposed = known.proposed_text(model::newest_fault_generation);
+    const std::string proposed = known.proposed_text();
     EXPECT_THAT(proposed, testing::HasSubstr("# yes  Redis metrics is best effort"));
     EXPECT_TRUE(KnownBreaches(proposed, "accept.txt").answers().empty());
 }

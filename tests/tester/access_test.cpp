@@ -5,7 +5,7 @@
 
 #include "model/redis/wire/command_access.h"
 #include "tester/endings/job_libraries.h"
-#include "tester/evidence/older_steps.h"
+#include "tester/evidence/evidence_migration.h"
 #include "tester/messages/statements.h"
 #include "tester/topology/setup.h"
 
@@ -89,7 +89,7 @@ TEST(OlderEvidence, GetsTheAccessOfEachStepFromItsName) {
     Record record;
     for (const char* const name : {"SELECT a", "UPDATE a", "COMMIT"})
         record.traits[{name}] = {.server = "MySQL"};
-    add_access_by_names(record);
+    migrate(record, 6);
     EXPECT_EQ(record.traits[{"SELECT a"}].access, Access::reads);
     EXPECT_EQ(record.traits[{"COMMIT"}].access, Access::commits);
     EXPECT_TRUE(record.traits[{"UPDATE a"}].may_write_rows());

@@ -506,41 +506,36 @@ constexpr const char* first_case = R"({
 }
 )";
 
-TEST(WorkerCase, OfTheFirstVersionIsStillReadAndWritten) {
+TEST(WorkerCase, OfTheFirstVersionIsWrittenInTheNewest) {
     const Case first = read_case(first_case, "case.json");
     EXPECT_EQ(first.setup.publish, "node publish.js {keys}");
     EXPECT_EQ(first.fault, (PlannedFault{{"XACK", 1}, Fault::killed_before}));
-    EXPECT_EQ(write_case(first), first_case);
+    EXPECT_EQ(write_case(first), replaced(first_case, "\"worker_case\": 1", "\"worker_case\": 17"));
 }
 
-TEST(WorkerCase, IsOfTheVersionThatItTakesToReadIt) {
-    EXPECT_THAT(write_case(recorded), HasSubstr("\"worker_case\": 1"));
+TEST(WorkerCase, KeepsFaultsAtTheStartAndSeveralFaults) {
     Case overtaken = recorded;
     overtaken.breach.promise = Promise::none_overtaken;
-    EXPECT_THAT(write_case(overtaken), HasSubstr("\"worker_case\": 2"));
     EXPECT_EQ(read_case(write_case(overtaken), "case.json"), overtaken);
     Case start = recorded;
     start.fault->at.message = 0;
-    EXPECT_THAT(write_case(start), HasSubstr("\"worker_case\": 2"));
     EXPECT_EQ(read_case(write_case(start), "case.json"), start);
     Case pair = recorded;
     pair.then = {{{"XACK", 1, 2}, Fault::answer_lost}, {{"XACK", 3}, Fault::paused}};
-    EXPECT_THAT(write_case(pair), HasSubstr("\"worker_case\": 2"));
     EXPECT_EQ(read_case(write_case(pair), "case.json"), pair);
 }
 
-TEST(WorkerCase, NeedsVersion3ForInferredStepsAndNewerOptions) {
+TEST(WorkerCase, KeepsInferredStepsAndTheStartTimeout) {
     Case inferred = recorded;
     inferred.fault->at.is_inferred = true;
     Case timed = recorded;
     timed.setup.start_timeout = std::chrono::seconds{90};
     for (const Case& each : {inferred, timed}) {
-        EXPECT_THAT(write_case(each), HasSubstr("\"worker_case\": 3"));
         EXPECT_EQ(read_case(write_case(each), "case.json"), each);
     }
 }
 
-TEST(WorkerCase, NeedsVersion4ForNewerFaultsDeafWorkersAndTheOptionsForTime) {
+TEST(WorkerCase, KeepsOutagesDeafWorkersAndTheOptionsForTime) {
     std::vector<Case> cases(7, recorded);
     cases[0].fault = {{"XACK", 1}, Fault::short_outage};
     cases[1].fault = {{"idle"}, Fault::empty_restart};
@@ -550,7 +545,6 @@ TEST(WorkerCase, NeedsVersion4ForNewerFaultsDeafWorkersAndTheOptionsForTime) {
     cases[5].setup.is_real_time = true;
     cases[6].setup.horizon = std::chrono::seconds{60};
     for (const Case& each : cases) {
-        EXPECT_THAT(write_case(each), HasSubstr("\"worker_case\": 4"));
         EXPECT_EQ(read_case(write_case(each), "case.json"), each);
     }
 }
@@ -578,7 +572,7 @@ TEST(WorkerCase, SaysWhatIsWrongWithAFile) {
             EXPECT_THAT([&] { read_case(text, "case.json"); },
                         ThrowsMessage<scenarios::BadInput>(HasSubstr(word)));
     };
-    refusal(with("\"worker_case\": 1", "\"worker_case\": 17"), {"case.json:2", "version 17"});
+    refusal(with("\"worker_case\": 17", "\"worker_case\": 18"), {"case.json:2", "version 18"});
     refusal(with("\"workers\": 3", "\"workers\": 0"), {"case.json:3", "from 1 to 16"});
     refusal(with("\"paused\"", "\"pausd\""), {"/fault/kind", "\"pausd\"", "'paused'"});
     refusal(with("\"stream\"", "\"straem\""), {"'straem'", "'stream'"});
@@ -643,7 +637,7 @@ TEST(KnownBreaches, AllowOnlyThePoisonMessageToBeLostWithoutAFault) {
     const TrialPlan kill = {.fault = PlannedFault{{"XACK", 2}, Fault::killed_before}};
     KnownBreaches written;
     written.add(poison, {});
-    EXPECT_THAT(written.text(2), HasSubstr("version 3\nLOST  poison message\n"));
+    EXPECT_THAT(written.text(), HasSubstr("version 13\nLOST  poison message\n"));
     const KnownBreaches known(written.text(), "known.txt");
     EXPECT_TRUE(known.has(poison, kill));
     EXPECT_FALSE(known.has({Promise::none_lost, 2}, kill));
@@ -659,22 +653,15 @@ TEST(KnownBreaches, TakeTheLongestNameOfAFault) {
     EXPECT_TRUE(known.has({Promise::none_twice, 1}, {.fault = fault}));
 }
 
-TEST(KnownBreaches, CoverTheFaultsOfTheirVersion) {
+TEST(KnownBreaches, AreWrittenInTheNewestVersion) {
     KnownBreaches known;
     known.add({Promise::none_deaf}, {.fault = PlannedFault{{"idle"}, Fault::long_outage}});
     known.add({Promise::none_twice},
               {.fault = PlannedFault{{"publish", 1}, Fault::published_twice}});
-    EXPECT_THAT(known.text(2), HasSubstr("\nversion 2\n"));
-    EXPECT_THAT(known.text(), HasSubstr("\nversion 12\n"));
-    const KnownBreaches again(known.text(), "known.txt");
-    EXPECT_EQ(again.fault_generation(), 7);
-    EXPECT_EQ(again.text(), known.text());
-
-    EXPECT_THAT(known.text(1), Not(HasSubstr("version")));
-    EXPECT_EQ(KnownBreaches("TWICE  killed before  XACK\n", "known.txt").fault_generation(), 1);
-    EXPECT_EQ(KnownBreaches("version 2\n", "known.txt").fault_generation(), 2);
-    EXPECT_THAT([] { KnownBreaches("\nversion 13", "known.txt"); },
-                ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:2: found version '13'")));
+    EXPECT_THAT(known.text(), HasSubstr("\nversion 13\n"));
+    EXPECT_EQ(KnownBreaches(known.text(), "known.txt").text(), known.text());
+    EXPECT_THAT([] { KnownBreaches("\nversion 14", "known.txt"); },
+                ThrowsMessage<scenarios::BadInput>(HasSubstr("known.txt:2: found version '14'")));
 }
 
 }  // namespace processes_test

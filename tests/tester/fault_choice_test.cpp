@@ -1,4 +1,4 @@
-// Which kinds of fault `redeliver test` injects, given its options and the age of its files.
+// Which kinds of fault `redeliver test` injects, given its options.
 
 #include "tester/topology/fault_choice.h"
 
@@ -25,7 +25,6 @@ using testing::HasSubstr;
 using testing::IsSupersetOf;
 using testing::Not;
 using testing::ThrowsMessage;
-using testing::Truly;
 
 Options file_with(const std::string& members) {
     return read_worker_file(R"({"command": ["true"], )" + members + "}", "worker.json");
@@ -35,9 +34,7 @@ FaultChoice choice_of(const Options& options) {
     return choose_faults(options, topology_of(options));
 }
 
-FaultChoice choice_with(const std::string& members) {
-    return choice_of(file_with(R"("worker_file": 6, )" + members));
-}
+FaultChoice choice_with(const std::string& members) { return choice_of(file_with(members)); }
 
 TEST(ChooseFaults, HasOutagesAndDuplicatesByDefault) {
     const FaultChoice choice = choice_of({});
@@ -45,25 +42,21 @@ TEST(ChooseFaults, HasOutagesAndDuplicatesByDefault) {
                                              Fault::long_outage, Fault::published_twice}));
     EXPECT_THAT(choice.faults, Not(Contains(Fault::empty_restart)));
     EXPECT_EQ(choice.left_out, "");
-    EXPECT_EQ(choice_of(file_with(R"("worker_file": 14)")).faults, choice.faults);
 }
 
-TEST(ChooseFaults, ShowsAFailingMessageUnlessTheUserOrAnOlderFileDecides) {
-    EXPECT_TRUE(choice_of(file_with(R"("worker_file": 15)")).shows_failing_message);
+TEST(ChooseFaults, ShowsAFailingMessageUnlessTheUserDecides) {
+    EXPECT_TRUE(choice_with("").shows_failing_message);
     for (const char* const members :
-         {R"("worker_file": 14)", R"("worker_file": 15, "without": ["always fails"])",
-          R"("worker_file": 15, "with": ["always fails"])",
-          R"("worker_file": 15, "only": ["paused"])"})
-        EXPECT_FALSE(choice_of(file_with(members)).shows_failing_message) << members;
+         {R"("without": ["always fails"])", R"("with": ["always fails"])", R"("only": ["paused"])"})
+        EXPECT_FALSE(choice_with(members).shows_failing_message) << members;
 }
 
-TEST(ChooseFaults, LeavesOutAVariantWithItsBaseAndForAnOlderFile) {
+TEST(ChooseFaults, LeavesOutAVariantWithItsBase) {
     const std::vector variants = {Fault::lasting_outage, Fault::idle_break, Fault::short_pause,
                                   Fault::slow_reply};
     EXPECT_THAT(choice_of({}).faults, IsSupersetOf(variants));
-    for (const char* const members :
-         {R"("worker_file": 13)", R"("worker_file": 14, "without": ["outage", "paused", "slow"])"})
-        EXPECT_THAT(choice_of(file_with(members)).faults, Each(Not(testing::AnyOfArray(variants))));
+    EXPECT_THAT(choice_with(R"("without": ["outage", "paused", "slow"])").faults,
+                Each(Not(testing::AnyOfArray(variants))));
 }
 
 TEST(ChooseFaults, AddsAndRemovesKinds) {
@@ -78,34 +71,20 @@ TEST(ChooseFaults, AddsAndRemovesKinds) {
         ElementsAre(Fault::short_outage, Fault{"slow"}));
 }
 
-TEST(ChooseFaults, GivesOlderFilesOnlyTheNewKindsThatTheyName) {
-    for (const char* const version : {"", R"("worker_file": 2)"}) {
-        const FaultChoice choice = choice_of(file_with(version));
-        EXPECT_THAT(choice.faults,
-                    AllOf(Contains(Fault::paused), Each(Not(Truly(fires_outside_requests)))));
-        EXPECT_THAT(choice.left_out, HasSubstr(R"(worker.json has no "worker_file": 15)"));
+TEST(ChooseFaults, GivesAFileOfAnyVersionTheSameKinds) {
+    for (int version = 1; version <= 15; ++version) {
+        const FaultChoice choice = choice_with(fmt::format(R"("worker_file": {})", version));
+        EXPECT_EQ(choice.faults, choice_of({}).faults) << version;
+        EXPECT_TRUE(choice.shows_failing_message) << version;
+        EXPECT_EQ(choice.left_out, "") << version;
     }
-    EXPECT_THAT(choice_of(file_with(R"("with": ["outage"])")).faults,
-                AllOf(Contains(Fault::long_outage), Not(Contains(Fault::published_twice))));
-    EXPECT_THAT(choice_of(file_with(R"("only": ["published twice"])")).faults,
-                ElementsAre(Fault::published_twice));
-}
-
-TEST(ChooseFaults, GivesFilesOfCommitAfdbe1aTheKindsThatItHad) {
-    std::vector<std::string_view> names;
-    for (const Fault fault : choice_of(file_with(R"("worker_file": 5, "broker": "kafka")")).faults)
-        names.push_back(fault.name);
-    EXPECT_THAT(names, testing::UnorderedElementsAre(
-                           "answer lost", "request lost", "paused", "killed before", "killed after",
-                           "terminated", "failed", "killed late", "expelled", "joined", "slow",
-                           "published twice", "short outage", "long outage"));
 }
 
 TEST(ChooseFaults, TakesTheTableOfTheBrokerThatTheWorkersRead) {
     const auto own_faults = [](const std::string& members) {
         std::vector<std::string_view> names;
         for (const Fault fault : choice_with(members).faults)
-            if (!general_row(fault)) names.push_back(fault.name);
+            if (!general_row(fault) && fault != Fault::slow_reply) names.push_back(fault.name);
         return names;
     };
     EXPECT_THAT(own_faults(""), ElementsAre("failed", "break during recovery"));
@@ -176,7 +155,6 @@ TEST(WorkerFile, IsWrittenInTheNewestVersionAndReadAgain) {
     EXPECT_EQ(options.jobs, 3U);
     EXPECT_EQ(options.setup.horizon, std::chrono::seconds{60});
     EXPECT_TRUE(options.setup.is_real_time);
-    EXPECT_EQ(options.old_file, "");
 }
 
 TEST(WorkerFile, RefusesANewerVersionAndAnUnknownKind) {

@@ -279,7 +279,7 @@ TEST(CaseWithStatement, IsReadAsItWasWritten) {
 
     stored.statement = "update letters set position where id";
 
-    EXPECT_THAT(write_case(stored), HasSubstr("\"worker_case\": 16"));
+    EXPECT_THAT(write_case(stored), HasSubstr("\"statement\""));
     EXPECT_EQ(read_case(write_case(stored), "case.json"), stored);
 }
 

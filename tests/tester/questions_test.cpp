@@ -207,13 +207,6 @@ TEST(Questions, BestEffortIsOfferedOnlyForAByProductThatNobodyReads) {
     EXPECT_EQ(verdict_of(Verdicts(api.evidence, api.setup).assessed(plan, reads)), "LOST");
 }
 
-TEST(Questions, AnEndingFromBeforeBestEffortIsStillThere) {
-    const Application api([](int n) { return Writes{entry("stats", n, ""), order(n)}; });
-    const Record record = api.run({order(later)});
-    ASSERT_NE(record.literal, nullptr);
-    EXPECT_EQ(verdict_of(*record.literal), "LOST");
-}
-
 TEST(Questions, ACellThatTheWorkLeavesAloneNeedsNoTellingName) {
     const auto job = [](const char* count, const char* note) {
         return Writes{insert("jobs", {{"id", "a"}, {"n", count}, {"note", note}})};
@@ -243,7 +236,6 @@ TEST(Questions, AnswersAreReadAsPeopleWriteThemAndKeptInACase) {
                               "a.txt");
     const UserAnswers answers = {{"jobs.n counts attempts", true}, {odd, false}};
     EXPECT_EQ(known.answers(), answers);
-    EXPECT_EQ(known.fault_generation(), 5);
     EXPECT_EQ(KnownBreaches(known.text(), "b.txt").answers(), answers);
     Case recorded = {.setup = setup_of(), .fault = {}, .breach = {}};
     recorded.setup.claims = answers;

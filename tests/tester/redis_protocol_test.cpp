@@ -136,7 +136,6 @@ TEST_P(RedisProtocolTest, NamesATransactionByItsWrites) {
     }
     const model::Request exec = send({"EXEC"});
     EXPECT_EQ(exec.name, "EXEC (INCR DEL)");
-    EXPECT_THAT(exec.former_names, ElementsAre("EXEC"));
     EXPECT_THAT(exec.texts, testing::Contains("paid:o-1"));
 }
 

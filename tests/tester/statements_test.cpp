@@ -21,7 +21,6 @@ TEST(StatementName, IsWhatItDoesToWhichTable) {
     EXPECT_EQ(statement_name("delete from \"Cart\""), "DELETE Cart");
     EXPECT_EQ(statement_name("select 1"), "SELECT");
     EXPECT_EQ(statement_name("select finish_job($1)"), "SELECT finish_job");
-    EXPECT_EQ(statement_name("select finish_job($1)", Naming::released), "SELECT");
     EXPECT_EQ(statement_name("select count(*) from jobs"), "SELECT jobs");
     EXPECT_EQ(statement_name("start transaction read write"), "BEGIN");
     EXPECT_EQ(statement_name("END"), "COMMIT");
@@ -37,8 +36,6 @@ TEST(StatementName, IsNotTakenFromTextsAndComments) {
 TEST(StatementName, IsOfSeveralWhatMattersMost) {
     EXPECT_EQ(statement_name("begin; select 1 from a; insert into b values (1)"), "INSERT b");
     EXPECT_EQ(statement_name("set lock_timeout = 5; insert into b values (1)"), "INSERT b");
-    EXPECT_EQ(statement_name("set lock_timeout = 5; insert into b values (1)", Naming::released),
-              "SET");
     EXPECT_EQ(statement_name("begin; insert into b values (1); commit"), "COMMIT");
     EXPECT_EQ(statement_name("with old as (select 1 from a) insert into b select 1 from old"),
               "INSERT b");
@@ -51,11 +48,6 @@ constexpr const char* locking_read =
 TEST(StatementName, ReadsQuotedSchemasAndRowLocks) {
     EXPECT_EQ(statement_name(quoted_schema), "INSERT public.paid");
     EXPECT_EQ(statement_name(locking_read), "SELECT jobs");
-}
-
-TEST(StatementName, CanBeTheOneThatReleasedVersionsStored) {
-    EXPECT_EQ(statement_name(quoted_schema, Naming::released), "INSERT public");
-    EXPECT_EQ(statement_name(locking_read, Naming::released), "UPDATE skip");
 }
 
 constexpr const char* qualified_star = R"(select "plans".* from "plans")";
@@ -82,14 +74,6 @@ TEST(StatementName, DoesNotTakeTheArgumentOfAFunctionForATable) {
     EXPECT_EQ(statement_name("select extract(epoch from due) from (select due from jobs) j"),
               "SELECT jobs");
     EXPECT_THAT(statement_name("select extract(epoch from now())"), Not(HasSubstr("now")));
-}
-
-TEST(FormerStatementNames, HaveTheNameWithoutATable) {
-    for (const char* const sql : {qualified_star, from_subquery, from_with}) {
-        EXPECT_EQ(statement_name(sql, Naming::of_release_0_7), "SELECT") << sql;
-        EXPECT_THAT(former_statement_names(sql), Contains("SELECT")) << sql;
-    }
-    EXPECT_THAT(former_statement_names(quoted_schema), ElementsAre("INSERT public"));
 }
 
 TEST(StatementColumns, AreThoseThatAnUpdateSets) {

@@ -112,6 +112,11 @@ def mails(order):
     post("/mail", body, {"Content-Encoding": "gzip"} if argument == "gzip" else {})
 
 
+def charges_by_entry(order):
+    entry = redis("XPENDING", "orders", "billing", "-", "+", 1, name)[0][0]
+    post("/charges", order, {"Idempotency-Key": entry})
+
+
 def reuses_key(order):
     post("/charges", json.dumps({"order": order, "at": time.time()}), {"Idempotency-Key": order})
 

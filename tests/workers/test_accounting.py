@@ -42,16 +42,15 @@ class Essentials(WithAnswers):
         self.answer("no balance may be written twice")
         self.gives(1, ["TWICE", "it shows twice in balance"], *arguments)
         [case] = self.folder.glob("out/twice*.json")
-        self.assertEqual(json.loads(case.read_text())["worker_case"], 15)
         self.gives(1, ["TWICE"], "--case", str(case), *worker("balance", "wrong"))
 
     def test_right_balance_passes_and_is_listed(self):
         self.gives(0, ["besides the effect: balance"], *self.payments(), *worker("balance"))
 
-    def test_metric_passes_with_a_yes_or_an_older_file(self):
+    def test_metric_passes_only_with_a_yes(self):
         self.gives(2, ["yes Redis handled may be written twice"], *KILLS, *worker("metric"))
         (self.folder / "older.txt").write_text("version 10\n")
-        self.gives(0, ["INCR handled is committed"], "--accept", "older.txt", *KILLS, *worker("metric"))
+        self.gives(2, ["INCR handled is committed"], "--accept", "older.txt", *KILLS, *worker("metric"))
         self.answer("yes Redis handled may be written twice")
         self.gives(0, ["answered: Redis handled may be written twice"], *KILLS, *worker("metric"))
 
@@ -66,10 +65,10 @@ class Workers(WithAnswers):
         self.gives(2, ["UPDATE balance is committed"], *self.payments(), *worker("balance_by_orm", "wrong"))
         self.gives(0, [], *self.payments(), *worker("balance_by_orm"))
 
-    def test_older_worker_file_keeps_its_exit_code(self):
+    def test_older_worker_file_gets_the_question(self):
         command = [str(word) for word in worker("metric")[1:]]
         (self.folder / "worker.json").write_text(json.dumps({"worker_file": 13, "command": command}))
-        self.gives(0, ["INCR handled is committed"], "worker.json", *KILLS)
+        self.gives(2, ["INCR handled is committed"], "worker.json", *KILLS)
 
     def test_quantity_of_two_is_one_effect(self):
         self.gives(0, ["3 effects"], *KILLS, *worker("quantity"))
@@ -109,9 +108,9 @@ class Applications(WithAnswers):
         self.answer(f"no {NOT_RETRIED}")
         self.gives(1, ["DIFFERENT", "retried"], *arguments, "--first")
 
-    def test_older_accept_file_gets_no_retry(self):
+    def test_older_accept_file_gets_the_retry(self):
         self.answer("version 10\nyes jobs is a log")
-        self.gives(0, ["has no line 'version 12'"], *web("bookings", "wrong"), *CANCELLATION)
+        self.gives(2, [NOT_RETRIED], *web("bookings", "wrong"), *CANCELLATION)
 
     def test_safe_cancellation_asks_nothing(self):
         self.gives(0, ['"request retried"'], *web("bookings"), *CANCELLATION, "--json")

@@ -32,7 +32,6 @@ class Essentials(WithApplication):
     def test_amount_that_varies_and_a_check(self):
         checks = ("--check", "select id from accounts where balance < 8500", "--check", "true")
         found = self.finds({"DIFFERENT", "CHECK"}, *application("debit", "answer-lost"), *checks)
-        self.assertEqual(found["DIFFERENT"]["suggested_ignores"], [])
         self.assertEqual(found["CHECK"]["rows"], ["from the check: 1"])
         self.gives(1, ["returns 1 row"], "--case", found["CHECK"]["case"])
 

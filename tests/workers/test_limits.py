@@ -93,15 +93,6 @@ class Workers(WithLimits):
         _, limits = self.run_test(set(), *only("slow"), *consumer("no_key"))
         self.expect_limit(limits["a slow POST /charges"], 600, "then the worker gives up the call")
 
-    def test_older_file_keeps_its_faults_and_lengths(self):
-        command = [str(word) for word in consumer("dead_letters")[5:]]
-        file = self.folder / "worker.json"
-        for version, has_limits in ((13, False), (14, True)):
-            members = {"worker_file": version, "messages": 1, "command": command}
-            for more in ({"only": ["slow"]}, {"without": ["killed-before", "killed-after", "terminated"]}):
-                file.write_text(json.dumps(members | more))
-                self.assertEqual(bool(self.run_test(set(), file)[1]), has_limits)
-
     def test_race_that_only_a_short_pause_shows(self):
         script = HERE / "racing_worker.py"
         worker = (*ONE, "--publish", f"'{sys.executable}' '{script}' {{keys}}", "--", sys.executable, script)

@@ -231,30 +231,19 @@ class OlderFiles(WithRows):
         (self.folder / "worker.json").write_text(json.dumps(document))
         return "worker.json"
 
-    def test_no_message_always_fails(self):
+    def test_a_dropped_message_is_a_question(self):
         habit = ("stream", "charge", "drops")
         for arguments in (
             (self.worker_file(14, *habit),),
             (*self.accepting("version 11"), *consumer(*habit)),
         ):
             with self.subTest(arguments[0]):
-                report = self.report(0, *QUICK, *arguments)
-                self.assert_row(report, "poison", "not tested", "--with always-fails")
-        self.assertEqual(self.report(2, *QUICK, self.worker_file(15, *habit)).claims, {DROPPED})
+                self.assertEqual(self.report(2, *QUICK, *arguments).claims, {DROPPED})
 
-    def test_no_messages_share_a_group(self):
-        report = self.report(0, *Order.FIFO, self.worker_file(14, "sqs", "charge", "wrong"))
-        self.assert_row(report, "none lost", "held")
-
-    def test_failed_baseline_is_a_note(self):
-        report = self.report(0, *ONE, *KILLS, self.worker_file(14, "stream", "summarise", "wrong"))
-        self.assertIn("the stub's default reply", report.notes)
-
-    def test_stale_key_is_a_note(self):
+    def test_stale_key_is_a_question(self):
         self.answer("version 11\nyes jobs is a log")
-        report = self.report(0, *web("pages", "wrong", "86400"), *UPDATE)
-        self.assertIn("keeps its old value", report.notes)
-        self.assert_row(report, "none lost", "allowed", "an older file is not asked")
+        [claim] = self.report(2, *web("pages", "wrong", "86400"), *UPDATE).claims
+        self.assertIn("may keep an old value", claim)
 
 
 class Baselines(WithRows):

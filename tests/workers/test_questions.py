@@ -42,7 +42,7 @@ class Essentials(WithReview):
 
         older = "version 7\nending  the request succeeds\n same in orders:\n different in jobs: attempts=2\n"
         (self.folder / "older.txt").write_text(older)
-        self.command(0, "review", "--accept", "older.txt")
+        self.assertIn(f"yes  {CLAIM}", self.command(2, "review", "--accept", "older.txt"))
         self.review_in_terminal(2, b"s\n", "--accept", "skipped.txt")
         self.assertFalse((self.folder / "skipped.txt").exists())
 

@@ -33,7 +33,6 @@ class Essentials(WithApplication):
         self.assertRegex(
             "\n".join(found["overlap_endings"]), r"held, then other .*=80 .*\noverlapping .*=90 "
         )
-        self.assertEqual(json.loads((self.folder / found["case"]).read_text())["worker_case"], 16)
         self.gives(1, ["DIFFERENT", "held before UPDATE accounts"], "--case", found["case"])
 
     def test_request_that_waits_for_a_lock_is_right(self):
@@ -129,14 +128,6 @@ class Retries(WithApplication):
     def test_later_request_gets_faults(self):
         options = (*application("unique_key/{key}", "pay/{key}"), *only("answer-lost", "request-retried"))
         self.assertEqual(self.finds({"TWICE"}, *options)["TWICE"]["fault"]["request"], 2)
-
-    def test_older_files_keep_their_kinds(self):
-        (self.folder / "old.txt").write_text("version 6\n")
-        texts = [
-            "slow reply, request retried, requests overlap, second replica, killed twice, deployment, "
-            "backlog, short pause, idle break, lasting outage, because old.txt"
-        ]
-        self.gives(0, texts, *application("pay/{key}"), "--accept", "old.txt")
 
 
 class Jobs(WithApplication):

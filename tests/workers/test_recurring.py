@@ -22,7 +22,6 @@ def fixed():
 class Essentials(WithApplication):
     def test_job_in_each_replica_replays(self):
         found = self.finds({"TWICE"}, *application("schedule-in-each-replica", "wrong"))["TWICE"]
-        self.assertEqual(json.loads((self.folder / found["case"]).read_text())["worker_case"], 14)
         self.gives(1, ["POST /invoice-runs that is due every hour"], "--case", found["case"])
 
     def test_bad_options(self):

@@ -43,7 +43,7 @@ class AcceptedFindings(WithAcceptFile):
         self.assertIn("put 'yes |' before", " ".join(self.review_with_input(1, "out/other\n").split()))
         self.review_with_input(0, "y\n" * 5)
         written = (self.folder / "redeliver-accept.txt").read_text()
-        self.assertTrue(written.startswith("version 12\n# Our notes.\n"), written)
+        self.assertTrue(written.startswith("version 13\n# Our notes.\n"), written)
         self.assertIn("damage  missing in mail\n", written)
         for _ in range(5):
             self.gives(0, ["no new violation"], *web("newsletter"), *self.FLOW)

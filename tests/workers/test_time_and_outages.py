@@ -5,7 +5,6 @@ It needs REDELIVER. No test depends on how long it takes.
 
 import contextlib
 import json
-import shutil
 import socket
 import subprocess
 import sys
@@ -72,7 +71,6 @@ class DeafWorkers(WithOneMessage):
             1, ["DEAF", "is alive"], *PAID, *options, "--only", "answer-lost", "--first", *command
         )
         case = self.folder / "out/deaf.json"
-        self.assertEqual(json.loads(case.read_text())["worker_case"], 4)
         self.assertIn("no_worker_goes_deaf", (self.folder / "out/deaf/report.html").read_text())
         self.expect(1, "DEAF", "--case", case, *command)
         self.expect(0, "held", "--case", case, *worker("consume"))
@@ -133,27 +131,27 @@ class ParallelTrials(WithOneMessage):
         self.assertNotIn("one at a time", self.passes("--no-isolation", *options, *worker("consume")))
 
 
-class ReleasedFiles(WithOneMessage):
-    """The files in tests/released/workers are as commit 41af4f6 wrote them."""
+class FilesOfAnyAge(WithOneMessage):
+    """The worker's idempotency key is the id of the entry, which a second publish changes."""
 
-    def setUp(self):
-        super().setUp()
-        shutil.copytree(HERE.parent / "released/workers", self.folder, dirs_exist_ok=True)
-
-    def has_no_new_kinds(self, reason, *arguments):
-        # To be quick, leave out the old kinds, except for one that has no injection point.
-        old = ("killed-before", "killed-after", "request-lost", "answer-lost", "paused", "terminated")
-        without = [word for kind in (*old, "renamed") for word in ("--without", kind)]
-        newer = "break during recovery, published twice, short outage, long outage, rolling deployment"
-        texts = ["0 of 0 tried", f"slow reply, {newer}, idle break, lasting outage, because {reason}"]
-        self.gives(2, texts, *arguments[:1], *without, *arguments[1:])
+    WORKER = ("--", sys.executable, HERE / "stream_habits.py", "{name}", "charges_by_entry")
+    # To be quick, leave out most kinds. Unlike --only, this names none that an older file lacked.
+    OTHERS = ("killed-before", "killed-after", "request-lost", "answer-lost", "paused", "terminated", "outage")
+    QUICK = ("--first", *(word for kind in (*OTHERS, "slow") for word in ("--without", kind)))
 
     def test_worker_file(self):
-        self.has_no_new_kinds('files/plain.json has no "worker_file": 15', "files/plain.json")
+        for version in (None, 1, 5, 7, 10, 13, 14, 15):
+            with self.subTest(version):
+                document = {"command": [str(word) for word in self.WORKER[1:]]}
+                document |= {"worker_file": version} if version else {}
+                (self.folder / "worker.json").write_text(json.dumps(document))
+                self.gives(1, ["TWICE", "published twice"], "worker.json", *self.QUICK)
 
     def test_accept_file(self):
-        file = "accept/no-unique-key.txt"
-        self.has_no_new_kinds(f"{file} has no line 'version 12'", f"--accept={file}", *worker("consume"))
+        for text in ("", *(f"version {each}\n" for each in (1, 2, 5, 7, 10, 11, 12))):
+            with self.subTest(text):
+                (self.folder / "known.txt").write_text(text)
+                self.gives(1, ["TWICE", "published twice"], "--accept", "known.txt", *self.QUICK, *self.WORKER)
 
 
 if __name__ == "__main__":

@@ -99,7 +99,7 @@ class NoVerdictFromAName(WithOneWorker):
     def test_topic_named_failed_and_its_accept_file(self):
         accept = ("--accept", "new.txt")
         self.drops_poison(1, ["LOST", "reaches no dead-letter topic"], *accept, TOPIC="payment-failed")
-        self.assertIn("version 12\nLOST  poison message\n", (self.folder / "new.txt").read_text())
+        self.assertIn("version 13\nLOST  poison message\n", (self.folder / "new.txt").read_text())
         with (self.folder / "new.txt").open("a") as file:
             file.write("twice  paused  XAKC  # a typo\r")
         texts = ["passed: no new violation", "matched no violation: 'twice paused XAKC # a typo' "]

@@ -106,7 +106,6 @@ class NoUntruePass(InAFolder):
     def test_step_that_names_no_message(self):
         worker = stream_worker("marks_by_hash")
         self.expect(1, "killed after SETNX seen:*", "--effects", "ls done", *KILLED_AFTER, *worker)
-        self.assertEqual(json.loads((self.folder / "out/lost-o-1.json").read_text())["worker_case"], 3)
         self.expect(1, "LOST", "--case", "out/lost-o-1.json", *worker)
 
     def test_encoded_call_beside_an_idempotent_one(self):

@@ -157,6 +157,7 @@ class Statements(WithFindings):
         case = self.case_at_select()
         stored = json.loads(case.read_text())
         del stored["statement"]
+        stored["worker_case"] = 15
         stored["fault"]["command"] = "SELECT"
         (self.folder / "old.json").write_text(json.dumps(stored))
         self.assertNotIn("another statement", self.gives(1, ["LOST"], "--case", "old.json"))

@@ -66,8 +66,7 @@ inline constexpr WorkerFault leader_moves = {
             controls.replace_workers_afterwards();
             inject_and_disturb(controls);
         },
-    .needs = WorkerFault::Needs::messages,
-    .generation = 3};
+    .needs = WorkerFault::Needs::messages};
 
 inline void inject_and_kill(FaultControls& controls) {
     controls.inject();
@@ -81,16 +80,14 @@ inline constexpr WorkerFault no_committed_offset = {
     .sentence = "its partition has no committed offset yet, and its worker is killed before {}",
     .before = inject_and_kill,
     .needs = WorkerFault::Needs::consumers,
-    .is_default = false,
-    .generation = 3};
+    .is_default = false};
 
 inline constexpr WorkerFault offset_out_of_range = {
     .name = "offset out of range",
     .sentence = "retention has removed the committed offset, and its worker is killed before {}",
     .before = inject_and_kill,
     .needs = WorkerFault::Needs::consumers,
-    .is_default = false,
-    .generation = 3};
+    .is_default = false};
 
 inline constexpr std::array table = {failed,
                                      killed_late,

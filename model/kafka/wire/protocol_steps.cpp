@@ -45,7 +45,7 @@ void KafkaProtocol::describe(const wire::Request& request, Client& client, bool 
             }
             // Let this Produce match a fault planned for any of its topics, because a race between
             // the client's threads decides which topics share a request.
-            step.former_names.push_back("Produce " + produced.topic);
+            step.batch_names.push_back("Produce " + produced.topic);
             for (const WireRecord& record : produced.records) step.texts.push_back(text_of(record));
         }
         // Without acknowledgements there is no reply that could carry an error.

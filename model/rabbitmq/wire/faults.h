@@ -43,8 +43,7 @@ inline constexpr WorkerFault blocked = {
             controls.hold_request(std::chrono::seconds{30});
         },
     .needs = WorkerFault::Needs::messages,
-    .needs_clock = true,
-    .generation = 3};
+    .needs_clock = true};
 
 inline constexpr std::array table = {failed,
                                      timed_out,

@@ -67,7 +67,6 @@ void RedisProtocol::describe(Client& client) {
     Request& request = client.request;
     request = {.role = is_setup(command) ? Role::setup : Role::ordinary,
                .name = command_name(words),
-               .former_names = {command},
                .shape = words,
                .texts = Words(words.begin() + 1, words.end()),
                .faults = {faults::forgotten.name},
@@ -83,10 +82,8 @@ void RedisProtocol::describe(Client& client) {
         for (const std::string& key : client.pop->keys) queues_.emplace(client.database, key);
     // Name the step after the alphabetically first key. Celery and Sidekiq shuffle their queues in
     // each request, and the step's name must stay the same.
-    if (client.pop && !client.pop->keys.empty() && request.target == client.pop->keys.front()) {
+    if (client.pop && !client.pop->keys.empty() && request.target == client.pop->keys.front())
         request.target = std::ranges::min(client.pop->keys);
-        if (request.target != words[1]) request.former_names.push_back(command + " " + words[1]);
-    }
     if (client.read && (client.read->block || !client.read->group.empty()))
         for (const auto& [key, after] : client.read->streams) queues_.emplace(client.database, key);
     describe_script(words, request);
@@ -147,7 +144,6 @@ void RedisProtocol::describe_script(const Words& words, Request& request) {
         }
         const std::string& source = is_hash ? known->second : words[1];
         request.name = script_name(source, words);
-        request.former_names.push_back(former_script_name(source));
     } else {
         return;
     }

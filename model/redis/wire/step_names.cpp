@@ -129,10 +129,4 @@ std::string script_name(std::string_view source, const Words& call) {
     return "EVAL" + in_brackets(main_commands(commands_called_by(source)));
 }
 
-std::string former_script_name(std::string_view source) {
-    const std::string_view text = source.substr(
-        static_cast<std::size_t>(std::ranges::find_if(source, is_letter) - source.begin()));
-    return "EVAL" + first_words(words_in(text.substr(0, text.find('\n'))), 22);
-}
-
 }  // namespace redeliver::model::redis::wire

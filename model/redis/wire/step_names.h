@@ -24,8 +24,4 @@ std::string transaction_name(const std::vector<std::string>& queued);
 /// with which it writes (`EVAL (LREM ZADD)`). A licence or a list of parameters is not used.
 std::string script_name(std::string_view source, const Words& call);
 
-/// Returns the name that earlier releases gave a script, which stored files may still use: `EVAL`
-/// and the first words of the source.
-std::string former_script_name(std::string_view source);
-
 }  // namespace redeliver::model::redis::wire

@@ -40,8 +40,7 @@ inline constexpr WorkerFault blocked = {
             controls.allow_exits();
             controls.execute();
         },
-    .needs = WorkerFault::Needs::messages,
-    .generation = 3};
+    .needs = WorkerFault::Needs::messages};
 
 inline constexpr std::array table = {failed,          failed_in_part, ignored,
                                      delivered_twice, blocked,        silent_connection(false)};

@@ -277,7 +277,7 @@ void FlowOperations::add_overlaps(FlowOperation& operation, FlowSurvey& survey) 
     // The key makes an identical copy harmless, and a second customer has rows of its own.
     const FlowRequest own = operation.requests.at(0);
     if (!operation.is_idempotent || tables.empty() || job_.host.must_repeat()) return;
-    if (job_.context.topology.has_open_ends && shares_row(operation, own))
+    if (shares_row(operation, own))
         operation.requests.push_back(own);
     else
         survey.apart.insert(fmt::format("{0} with a new key during {0}", operation.label));

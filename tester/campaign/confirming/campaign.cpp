@@ -23,18 +23,6 @@ using Outcome = Tried::Outcome;
 
 constexpr std::size_t most_faults = 3;
 
-/// The violations as an older accept file has them. Empty unless it accepts them all.
-std::vector<Breach> older_breaches(const Record& record, const Effects& expected,
-                                   const std::function<bool(const Breach&)>& is_known) {
-    for (const Record* older = record.literal.get(); older; older = older->literal.get()) {
-        Record literal = record;
-        literal.application = older->application;
-        std::vector<Breach> breaches = judge(literal, expected);
-        if (!breaches.empty() && std::ranges::all_of(breaches, is_known)) return breaches;
-    }
-    return {};
-}
-
 /// Whether an application, whose data is compared, has left out a step of its baselines. An unknown
 /// step in its place may be the same one under another name.
 bool only_lacks(const Record& record, const Step& step, const Baseline& baseline) {
@@ -297,7 +285,7 @@ void Campaign::cover_failure(const Record& record) {
     if (run.outcome != Outcome::as_promised || is_question_about_retry(run) ||
         !record.application.value().has_failed_without_effect)
         return;
-    const PlannedFault alone = {run.fault.at, run.fault.injected(), run.fault.former_names};
+    const PlannedFault alone = {run.fault.at, run.fault.injected(), run.fault.batch_names};
     if (std::erase(deferred_, alone) > 0)
         result_.tried.push_back(
             {.fault = alone, .is_covered = true, .has_failed_request = true, .moment = run.moment});
@@ -575,11 +563,6 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
                         : fmt::format("a job that keeps failing is given up, with a record in '{}'",
                                       masked(place)));
         const auto is_known = [&](const Breach& breach) { return plan_.known.has(breach, trial); };
-        if (const std::vector<Breach> older = older_breaches(record, plan_.expected, is_known);
-            !older.empty()) {
-            tried.breaches = older;
-            tried.assumptions.clear();
-        }
         // The repeated call that this question is about may have been accepted as a finding.
         if (plan_.known.has({Promise::none_twice}, trial))
             std::erase_if(tried.assumptions, [](const Assumption& each) {

@@ -138,7 +138,7 @@ void prefer_statement(Window& window, const std::vector<Step>& before, const Bre
 bool Cause::has(const TrialPlan& trial) const {
     return trial.fault && trial.then.empty() && std::ranges::any_of(trials, [&](const Tried& each) {
                PlannedFault fault = each.fault;
-               fault.former_names = trial.fault->former_names;
+               fault.batch_names = trial.fault->batch_names;
                return fault == trial.fault;
            });
 }

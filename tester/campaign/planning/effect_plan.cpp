@@ -340,7 +340,7 @@ void EffectPlan::add_failed_reads(Faults& chosen) const {
         for (const Point& point : course)
             if (chosen.size() < roomy_sample && !point.is_warm_up &&
                 failed.insert(point.step.name()).second)
-                chosen.push_back({point.step, Fault::request_lost, point.traits.former_names});
+                chosen.push_back({point.step, Fault::request_lost, point.traits.batch_names});
 }
 
 EffectPlan::Faults EffectPlan::sample(const Faults& all, const std::vector<Fault>& complete) const {

@@ -34,7 +34,7 @@ Plans plan_retries(const Record& baseline, const std::vector<Fault>& kinds) {
     for (const Fault cause : causes_of_retries())
         for (const PlannedFault& each :
              uses_all || is_chosen(cause) ? plan_where(cause, baseline, 1, can_fail) : Plans())
-            plans.push_back({each.at, Fault::request_retried, each.former_names, cause});
+            plans.push_back({each.at, Fault::request_retried, each.batch_names, cause});
     return plans;
 }
 

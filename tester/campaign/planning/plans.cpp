@@ -69,7 +69,7 @@ std::optional<PlannedFault> planned_at(const Step& step, Fault fault, const Reco
     if (traits.is_late && row->if_executed != IfExecuted::fires &&
         !(row->if_executed == IfExecuted::needs_undo && traits.can_undo))
         return {};
-    return PlannedFault{step, fault, traits.former_names};
+    return PlannedFault{step, fault, traits.batch_names};
 }
 
 std::vector<PlannedFault> plan_singles(const Record& calm, const std::vector<Fault>& faults,

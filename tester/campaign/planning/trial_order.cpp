@@ -14,7 +14,7 @@ bool finds_much(Fault kind) {
 }
 
 PlannedFault retry_of(const PlannedFault& fault) {
-    return {fault.at, Fault::request_retried, fault.former_names, fault.injected()};
+    return {fault.at, Fault::request_retried, fault.batch_names, fault.injected()};
 }
 
 /// The trials that keep their processes share one wait, and so do the kills in each service.

@@ -154,9 +154,7 @@ private:
     /// The state and the reason for something that is right only after a yes.
     std::pair<Shown, std::string> by_answer(const std::string& claim) const {
         if (is_open(claim)) return {Shown::undecided, "see the question"};
-        return {Shown::allowed, run_.setup.claims.contains(claim)
-                                    ? "you have answered: " + claim
-                                    : "an older file is not asked: " + claim};
+        return {Shown::allowed, "you have answered: " + claim};
     }
 
     void add_assumption(const Assumption& assumption) {

@@ -53,28 +53,6 @@ void list_answers(const CampaignResult& campaign, const UserAnswers& answers, Su
                             .names = needless});
 }
 
-/// An older file is not asked the questions that came after it. Returns the answers with a yes to
-/// each of those, and adds a note for it.
-UserAnswers note_newer_questions(const StoredRun& run, const CampaignResult& campaign,
-                                 Summary& summary) {
-    UserAnswers answers = run.setup.claims;
-    const auto note = [&](const std::set<Assumption>& assumptions, const std::string& when) {
-        // The questions up to this generation are asked with any file.
-        constexpr int always_asked = 5;
-        for (const auto& [place, claim, seen] : assumptions)
-            if (const ClaimInfo* const info = claim_in(claim);
-                !info->is_always_asked &&
-                info->generation > std::max(run.fault_generation, always_asked) &&
-                answers.emplace(claim, true).second)
-                summary.notes.push_back(fmt::format(
-                    "{}{}: with files of the newest version, this is a question", when, seen));
-    };
-    note(campaign.baseline_assumptions, "");
-    for (const Tried& tried : every_trial(campaign))
-        note(tried.assumptions, fmt::format("after '{}', ", tried.fault.fault.name));
-    return answers;
-}
-
 void add_open_horizons(const StoredRun& run, std::vector<Gap>& gaps) {
     const Verdicts verdicts(*run.evidence, run.setup);
     const auto open = std::ranges::count_if(
@@ -183,7 +161,7 @@ Summary summarize(const StoredRun& run, const CampaignPlan& plan, CampaignResult
                 &Tried::fault) == 0)
             campaign.untried.push_back(fault);
     ask_about_failed_baseline(run, campaign, summary.gaps);
-    summary.questions = raise_questions(campaign, note_newer_questions(run, campaign, summary));
+    summary.questions = raise_questions(campaign, run.setup.claims);
     list_answers(campaign, run.setup.claims, summary);
     if (run.evidence) list_libraries(run, summary);
     if (run.evidence) list_unmatched(run, summary.gaps);

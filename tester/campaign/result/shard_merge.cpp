@@ -140,8 +140,8 @@ std::vector<std::string> merged_notes(const ShardResults& shards, const Campaign
     return notes;
 }
 
-PlannedFault without_former_names(PlannedFault fault) {
-    fault.former_names.clear();
+PlannedFault without_batch_names(PlannedFault fault) {
+    fault.batch_names.clear();
     return fault;
 }
 
@@ -150,13 +150,13 @@ void account_for_plans(const ShardResults& shards, MergedShards& merged) {
     CampaignResult& whole = merged.campaign;
     std::set<PlannedFault> tried;
     for (const Tried& each : every_trial(whole))
-        if (each.then.empty()) tried.insert(without_former_names(each.fault));
+        if (each.then.empty()) tried.insert(without_batch_names(each.fault));
     std::set<PlannedFault> untried;
     std::set<std::set<PlannedFault>> plans;
     for (const ShardResult& part : shards) {
         std::set<PlannedFault> plan;
         for (const PlannedFault& each : part.campaign.whole_plan)
-            plan.insert(without_former_names(each));
+            plan.insert(without_batch_names(each));
         std::ranges::set_difference(plan, tried, std::inserter(untried, untried.end()));
         if (part.campaign.is_planned) plans.insert(std::move(plan));
     }

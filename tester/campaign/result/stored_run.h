@@ -19,7 +19,6 @@ struct StoredRun {
     /// The files that a review reads again: that of --accept, and a worker file for its `ignore`.
     std::optional<std::string> accept_file = {};
     std::optional<std::string> ignore_file = {};
-    int fault_generation = 0;
     std::optional<Shard> shard = {};
 
     /// Without its functions and what is accepted.

@@ -442,8 +442,7 @@ void ProcessRunner::describe_servers(Record& record) {
     for (const Service& service : options_.topology.services)
         if (service.replicas > 1) record.with_replicas.insert(service.name);
     for (model::Server* const server : servers_.all()) {
-        if (options_.topology.has_open_ends && servers_.can_go_silent(*server) &&
-            seen_.servers.contains(std::string(server->name())))
+        if (servers_.can_go_silent(*server) && seen_.servers.contains(std::string(server->name())))
             record.silenced_servers.emplace(server->name());
         if (server->is_cached_by_clients() && seen_.servers.contains(std::string(server->name())))
             record.cached_servers.emplace(server->name());
