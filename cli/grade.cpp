@@ -15,6 +15,7 @@
 #include "reports/text/words.h"
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
+#include "tester/process/not_testable.h"
 #include "tester/sandbox/view_plan.h"
 
 namespace redeliver::cli {
@@ -157,7 +158,7 @@ ExitCode write_exercise(const std::string& name, const std::string& folder,
     return ExitCode::as_expected;
 }
 
-ExitCode grade(const GradeOptions& options, Streams& streams) {
+ExitCode grade(const GradeOptions& options, Streams& streams) try {
     for (const std::string& folder : options.folders)
         if (std::error_code ignored; !std::filesystem::is_directory(folder, ignored))
             throw UsageError(
@@ -201,6 +202,8 @@ ExitCode grade(const GradeOptions& options, Streams& streams) {
         if (options.csv) write_file(std::filesystem::absolute(*options.csv), class_csv(students));
     }
     return Interruption::has_come() ? Interruption::exit_code() : ExitCode::as_expected;
+} catch (const tester::NotTestable& error) {
+    throw UsageError(error.what());
 }
 
 }  // namespace redeliver::cli

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "tester/evidence/secrets.h"
+#include "tester/secrets/secrets.h"
 
 namespace redeliver::tester {
 struct Result;

@@ -157,9 +157,6 @@ add_folder_library(tester
         evidence/evidence_migration.cpp
         evidence/evidence_reader.cpp
         evidence/evidence_writer.cpp
-        evidence/secret_names.cpp
-        evidence/secrets.cpp
-        evidence/text_replacer.cpp
         flows/candidates.cpp
         flows/flow_tap.cpp
         flows/http_call.cpp
@@ -216,6 +213,9 @@ add_folder_library(tester
         schedules/schedule_check.cpp
         schedules/scheduled_runs.cpp
         schedules/series.cpp
+        secrets/secret_names.cpp
+        secrets/secrets.cpp
+        secrets/text_replacer.cpp
         servers/bson.cpp
         servers/database_address.cpp
         servers/dns.cpp

@@ -12,7 +12,6 @@
 #include <sstream>
 #include <system_error>
 
-#include "cli/errors.h"
 #include "cli/exercises/handout.h"
 #include "reports/text/words.h"
 #include "scenarios/format/reader.h"
@@ -155,7 +154,7 @@ std::optional<TestRun> run_test_of(const Answer& answer, const WorkerCheck& chec
     } catch (const TimeIsUp&) {
         return {};
     } catch (const tester::NotTestable& error) {
-        throw UsageError(fmt::format("cannot grade {}: {}", answer.file, error.what()));
+        throw tester::NotTestable(fmt::format("cannot grade {}: {}", answer.file, error.what()));
     }
 }
 
@@ -219,7 +218,7 @@ void require_working_sandbox(const Exercise& exercise, const Answer& starter,
     const std::optional<TestRun> run =
         run_test_of(starter, read_check(exercise, scenarios::json::object_value()), patient);
     if (!run || !run->has_report())
-        throw UsageError(fmt::format(
+        throw tester::NotTestable(fmt::format(
             "cannot grade {}: its starter does not run in the sandbox: {}", starter.file,
             run ? error_line_of(run->printed) : "the test did not finish"));
 }

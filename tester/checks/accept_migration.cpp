@@ -118,13 +118,15 @@ private:
 }  // namespace
 
 std::vector<std::string> migrated_accept_lines(std::vector<std::string> lines) {
-    std::optional<int> version;
-    for (const std::string& line : lines)
-        if (const auto stated = version_on(line)) version = stated;
-    if (version == accept_file_version) return lines;
     // Version 1 had no such line. Its names differ from today's by their shape alone.
-    const LineMigration migration(version.value_or(accept_file_version));
+    const auto first = std::ranges::find_if(
+        lines, [](const std::string& line) { return version_on(line).has_value(); });
+    std::optional<int> version = first == lines.end() ? std::nullopt : version_on(*first);
     for (std::string& line : lines) {
+        // Files that were joined have a version each.
+        if (const std::optional<int> stated = version_on(line)) version = stated;
+        if (version == accept_file_version) continue;
+        const LineMigration migration(version.value_or(accept_file_version));
         // A # in the cells of an ending is no comment.
         const std::string_view whole = sim::trimmed(line);
         const std::string_view content = whole.contains('"') ? whole : without_comment(whole);

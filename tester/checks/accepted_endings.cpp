@@ -11,7 +11,7 @@
 #include "scenarios/json/printable.h"
 #include "tester/endings/matching.h"
 #include "tester/endings/values.h"
-#include "tester/evidence/secrets.h"
+#include "tester/secrets/secrets.h"
 
 namespace redeliver::tester {
 namespace {

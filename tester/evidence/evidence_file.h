@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "tester/campaign/result/stored_run.h"
-#include "tester/evidence/secrets.h"
+#include "tester/secrets/secrets.h"
 
 namespace redeliver::tester {
 

@@ -68,8 +68,8 @@ struct Event {
     std::string reply = {};
     /// The server has answered, and its data is as before.
     bool changed_nothing = false;
-    /// The headers of an HTTP call that hold secrets. They are only masked, and never shown.
-    Row secret_headers = {};
+    /// The headers of an HTTP call. They are only searched for secrets, and never shown.
+    Row headers = {};
     /// The broker's data after the event. Null if it has not changed, or was not recorded.
     std::shared_ptr<const std::vector<model::Table>> tables = {};
     /// How far the broker's clock has gone since the start of the trial.

@@ -12,7 +12,6 @@
 #include "model/http/request_reader.h"
 #include "model/http/response.h"
 #include "tester/durations.h"
-#include "tester/evidence/secret_names.h"
 #include "tester/messages/cells.h"
 #include "tester/messages/decoding.h"
 
@@ -174,10 +173,7 @@ public:
                           .access = model::access_of_http(http.method),
                           .faults = {failed_call.name, slow_call.name, slow_reply.name},
                           .line = line_of_request(http, key_header_of(http))};
-        client.secret_headers = http.fields;
-        std::erase_if(client.secret_headers, [](const auto& header) {
-            return secrets_in_data(header.first, header.second).empty();
-        });
+        client.headers = http.fields;
         return &client.request;
     }
 
@@ -229,9 +225,9 @@ public:
     }
 
     const AssumedKeys& assumed_keys() const { return assumed_keys_; }
-    Row secret_headers_of(ConnectionId connection) const {
+    Row last_headers_of(ConnectionId connection) const {
         const auto client = clients_.find(connection);
-        return client == clients_.end() ? Row() : client->second.secret_headers;
+        return client == clients_.end() ? Row() : client->second.headers;
     }
     const Row& headers_of(const model::Item& call) const { return headers_.at(call.sequence); }
 
@@ -244,7 +240,7 @@ private:
         model::Request request;
         std::optional<std::string_view> fault;
         std::optional<Response> reply;
-        Row secret_headers;
+        Row headers;
     };
 
     Response answer(const Client& client) {
@@ -386,9 +382,9 @@ Row headers_of_call(const model::Server& server, const model::Item& call) {
     return stub ? stub->headers_of(call) : Row();
 }
 
-Row secret_headers_at(const model::Server& server, model::ConnectionId connection) {
+Row last_headers_at(const model::Server& server, model::ConnectionId connection) {
     const auto* const stub = dynamic_cast<const HttpStub*>(&server);
-    return stub ? stub->secret_headers_of(connection) : Row();
+    return stub ? stub->last_headers_of(connection) : Row();
 }
 
 std::unique_ptr<model::Server> http_stub(std::string answer, std::vector<StubAnswer> answers,

@@ -47,8 +47,8 @@ std::set<std::pair<std::string, std::string>> assumed_keys_of(const model::Serve
 std::map<std::string, std::string> headers_of_call(const model::Server& server,
                                                    const model::Item& call);
 
-/// The headers with secrets in the last request on this connection to the HTTP stub.
-std::map<std::string, std::string> secret_headers_at(const model::Server& server,
-                                                     model::ConnectionId connection);
+/// The headers of the last request on this connection to the HTTP stub.
+std::map<std::string, std::string> last_headers_at(const model::Server& server,
+                                                   model::ConnectionId connection);
 
 }  // namespace redeliver::tester

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "tester/evidence/secrets.h"
+#include "tester/secrets/secrets.h"
 #include "tester/topology/options.h"
 
 /// The secrets that the user gives to a test, and their way back into cases and accept files.

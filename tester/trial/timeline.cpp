@@ -46,7 +46,7 @@ void Timeline::add_request(Event& event, ConnectionId id) const {
     const model::Request* const request =
         connection.state == State::reading ? connection.server->request(id) : &connection.request;
     if (request) event.request = line_of(*request);
-    event.secret_headers = secret_headers_at(*connection.server, id);
+    event.headers = last_headers_at(*connection.server, id);
     if (connection.state != State::answered || event.fault) return;
     event.reply = line_of(connection.reply);
     event.changed_nothing = !connection.reply.changed_data;

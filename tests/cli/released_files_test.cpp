@@ -17,10 +17,12 @@
 #include "reports/trace/trace.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/json/parse.h"
+#include "scenarios/json/units.h"
 #include "tester/checks/accept_migration.h"
 #include "tester/checks/step_pattern.h"
 #include "tester/evidence/evidence_file.h"
 #include "tester/messages/decoding.h"
+#include "tester/messages/placeholders.h"
 #include "tester/topology/case.h"
 #include "tester/topology/option_table.h"
 #include "tester/topology/worker_file.h"
@@ -60,6 +62,15 @@ json document_of(const std::string& text) {
     return json::parse(print(scenarios::json::parse(text, "file")));
 }
 
+/// A writer has one spelling for each value: `1m` for `60s`, and a setting as a text. It leaves out
+/// a flag that is off.
+bool means_the_same(const json& stored, const json& written) {
+    const auto text = [](const json& each) { return each.is_string() ? each.get<std::string>() : each.dump(); };
+    const auto duration = scenarios::json::parse_duration(text(stored));
+    return text(stored) == text(written) || (stored == false && written.is_null()) ||
+           (duration && duration == scenarios::json::parse_duration(text(written)));
+}
+
 /// The values of `stored` that `written` lacks or has changed, except those under a key of
 /// `migrated`.
 std::set<std::string> losses(const json& stored, const json& written,
@@ -68,7 +79,7 @@ std::set<std::string> losses(const json& stored, const json& written,
     const json after = written.flatten();
     const json before = stored.flatten();
     for (const auto& [path, value] : before.items())
-        if (!value.is_null() && after.value(path, json()) != value &&
+        if (!value.is_null() && !means_the_same(value, after.value(path, after.value(path + "/kind", json()))) &&
             !migrated.contains(path.substr(path.rfind('/') + 1)))
             lost.insert(path + ": " + value.dump() + " is now " + after.value(path, json()).dump());
     return lost;
@@ -82,7 +93,8 @@ json document_of_lines(const std::string& text) {
 
 TEST(ReleasedFiles, WorkerFilesOpenWhole) {
     for (const fs::path& file : files_in("workers/files", ".json")) {
-        const json stored = document_of(text_of(file));
+        // One name stands for two kinds of fault.
+        const json stored = document_of(tester::replaced(text_of(file), R"("outage")", R"("short outage", "long outage")"));
         const tester::Options options = tester::read_worker_file(text_of(file), file);
         // A default is not written.
         json written = json::object();
@@ -139,8 +151,8 @@ TEST(ReleasedFiles, AcceptFilesOpenWhole) {
 
 TEST(ReleasedFiles, EvidenceOpensWhole) {
     for (const fs::path& file : files_in("evidence", ".gz")) {
-        const json written = document_of_lines(
-            tester::inflated(tester::write_evidence(tester::read_evidence_file(file), {})));
+        const json written = document_of_lines(tester::inflated(
+            tester::write_evidence(tester::read_evidence_file(file), tester::Secrets())));
         EXPECT_THAT(losses(document_of_lines(tester::inflated(text_of(file))), written,
                            {"evidence", "worker_case", "generation", "fault_generation"}),
                     IsEmpty())
@@ -182,7 +194,7 @@ TEST(ReleasedFiles, LessonsOpenWhole) {
             const explore::Lesson lesson = explore::read_lesson(text_of(file), file);
             // The pages are made from this document.
             EXPECT_EQ(json::parse(print(lesson.document)), stored) << file;
-            EXPECT_EQ(lesson.takeaway, stored.at("takeaway")) << file;
+            EXPECT_EQ(lesson.takeaway, stored.value("takeaway", "")) << file;
         }
 }
 

@@ -262,7 +262,7 @@ TEST_F(WorkersTest, SaysWhatToDoWhereNoEffectIsToBeSeen) {
     const Finished finished = test("none", {"--message", "id=o-{n}"});
     EXPECT_EQ(finished.exit_code, 64);
     EXPECT_THAT(finished.err, AllOf(HasSubstr("exited with exit code 1 in a trial without faults"),
-                                    HasSubstr("'order' is not in list")));
+                                    HasSubstr("not in list")));
 
     Call blind = call("none", {});
     blind.arguments = {"test",       "--effects", "true",

@@ -48,6 +48,7 @@ TEST(AcceptMigration, AnOldNameMatchesNoOtherStep) {
     EXPECT_FALSE(accepts("", "INSERT public", {"INSERT publications"}));
     EXPECT_FALSE(accepts("", "SELECT", {"SELECT plans"}));
     EXPECT_FALSE(accepts("version 12", "SELECT", {"SELECT plans"}));
+    EXPECT_FALSE(accepts("version 11\nversion 12", "SELECT", {"SELECT plans"}));
     EXPECT_FALSE(accepts("version 12", "BRPOP mail", {"BRPOP default"}));
     EXPECT_FALSE(
         accepts("version 11", "SELECT in app", {.command = "SELECT plans", .service = "web"}));

@@ -1,4 +1,4 @@
-#include "tester/evidence/secrets.h"
+#include "tester/secrets/secrets.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -115,6 +115,10 @@ class NoUntruePass(InAFolder):
                     1, "twice in the calls 'POST /mail'", *ONE, *KILLED_BEFORE, *stream_worker("mails", form)
                 )
 
+    def test_advice_names_the_call_without_a_key(self):
+        worker = stream_worker("mails", "percent")
+        self.expect(1, "Send an Idempotency-Key header with POST /mail", *ONE, *KILLED_BEFORE, *worker)
+
     def test_call_that_names_no_message(self):
         worker = stream_worker("mails", "hashed")
         self.expect(0, "'POST /mail', which name no message", *ONE, *KILLED_BEFORE, *worker)

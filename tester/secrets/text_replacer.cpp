@@ -1,4 +1,4 @@
-#include "tester/evidence/text_replacer.h"
+#include "tester/secrets/text_replacer.h"
 
 #include <algorithm>
 #include <array>
@@ -116,8 +116,11 @@ void TextReplacer::add(Rule rule) {
         for (const char start : {'\\', '%', '&'})
             first_bytes_.set(static_cast<unsigned char>(start));
     std::vector<Rule>& rules = rules_[index];
-    if (std::ranges::find(rules, rule.text, &Rule::text) == rules.end())
+    const auto earlier = std::ranges::find(rules, rule.text, &Rule::text);
+    if (earlier == rules.end())
         rules.push_back(std::move(rule));
+    else if (rule.overrides)
+        *earlier = std::move(rule);
 }
 
 std::string TextReplacer::applied_to(std::string_view text) const {

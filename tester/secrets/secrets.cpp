@@ -1,4 +1,4 @@
-#include "tester/evidence/secrets.h"
+#include "tester/secrets/secrets.h"
 
 #include <fnmatch.h>
 
@@ -120,7 +120,12 @@ void Secrets::add(const FoundSecret& secret, const std::string& mark) {
     // A stored hash must still fit the password that was mailed.
     const std::vector<std::string> from = hashes_of(value);
     const std::vector<std::string> to = hashes_of(mark);
-    for (std::size_t i = 0; i < from.size(); ++i) everywhere_.add({from[i], to[i]});
+    for (std::size_t i = 0; i < from.size(); ++i) {
+        everywhere_.add({.text = from[i], .replacement = to[i], .overrides = true});
+        marks_.insert_or_assign(from[i], to[i]);
+        // It hides its secret, also in a column with a name such as `token`.
+        marks_.emplace(to[i], to[i]);
+    }
     if (!is_distinctive(value)) return;
     for (const std::string& plain : {value, percent_decoded(value)}) {
         if (!is_distinctive(plain)) continue;
@@ -199,7 +204,7 @@ void Secrets::learn_from(const Record& record) {
     for (const Event& event : record.events) {
         learn("", event.request);
         learn("", event.reply);
-        for (const auto& [name, value] : event.secret_headers) learn(name, value);
+        for (const auto& [name, value] : event.headers) learn(name, value);
         if (event.server == "HTTP") learn_from_path(event.request, record);
         if (event.server != "Redis") continue;
         // As in `HSET account password x`.

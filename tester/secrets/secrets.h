@@ -7,8 +7,8 @@
 #include <tuple>
 #include <vector>
 
-#include "tester/evidence/secret_names.h"
-#include "tester/evidence/text_replacer.h"
+#include "tester/secrets/secret_names.h"
+#include "tester/secrets/text_replacer.h"
 
 namespace redeliver::tester {
 

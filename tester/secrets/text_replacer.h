@@ -20,9 +20,10 @@ public:
         std::size_t kept = 0;
         /// No letter or digit may follow.
         bool ends_word = false;
+        /// Otherwise an earlier rule for the same text wins.
+        bool overrides = false;
     };
 
-    /// An earlier rule for the same text wins.
     void add(Rule rule);
     /// Where several rules fit, the longest match wins.
     std::string applied_to(std::string_view text) const;

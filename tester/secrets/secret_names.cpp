@@ -1,4 +1,4 @@
-#include "tester/evidence/secret_names.h"
+#include "tester/secrets/secret_names.h"
 
 #include <algorithm>
 #include <array>
