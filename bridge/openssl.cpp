@@ -176,7 +176,7 @@ private:
 int refuse_only_http2(SSL* /*session*/, const unsigned char** /*chosen*/, unsigned char* /*size*/,
                       const unsigned char* offered, unsigned length, void* /*data*/) {
     const std::string_view protocols(reinterpret_cast<const char*>(offered), length);
-    return protocols.ends_with("\2h2") && protocols.find("http/1.") == std::string_view::npos
+    return protocols.ends_with("\2h2") && !protocols.contains("http/1.")
                ? SSL_TLSEXT_ERR_ALERT_FATAL
                : SSL_TLSEXT_ERR_NOACK;
 }

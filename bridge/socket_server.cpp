@@ -42,7 +42,7 @@ Reach reach_of(const std::string& address) {
 }
 
 std::string SocketAddress::text() const {
-    const bool is_v6 = host.find(':') != std::string::npos;
+    const bool is_v6 = host.contains(':');
     return is_v6 ? fmt::format("[{}]:{}", host, port) : fmt::format("{}:{}", host, port);
 }
 

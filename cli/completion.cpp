@@ -44,7 +44,7 @@ public:
         else if (const CommandInfo* const command = find_named(program_.commands, before_[0]))
             offer_after(*command, before_.subspan(1));
         else if (before_[0].ends_with(".json") || before_[0].ends_with(".jsonc") ||
-                 before_[0].find('/') != std::string::npos)
+                 before_[0].contains('/'))
             offer_after(*find_named(program_.commands, "run"), before_);
         return fmt::format("{}\n{}", shell_adds_, lines_);
     }
@@ -110,9 +110,7 @@ private:
     /// NAME and KIND, the command or the option's name matters too.
     void offer_values(std::string_view command, const OptionInfo& option) {
         const std::string_view value = option.placeholder;
-        const auto has = [value](std::string_view part) {
-            return value.find(part) != std::string_view::npos;
-        };
+        const auto has = [value](std::string_view part) { return value.contains(part); };
         if (const std::size_t last = current_.rfind(option.delimiter); last != std::string::npos)
             prefix_ = current_.substr(0, last + 1);
         if (value == "DIR") shell_adds_ = "folders";

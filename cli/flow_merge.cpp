@@ -93,7 +93,7 @@ ExitCode merge_flows(const std::vector<std::filesystem::path>& files, const Merg
         tester::Result& result = whole.operations.emplace_back();
         const std::filesystem::path folder = shard.path.parent_path() / folder_of(survey, i);
         if (!exists(folder / tester::evidence_file_name)) continue;
-        tester::StoredRun& run =
+        const tester::StoredRun& run =
             runs.emplace_back(tester::read_evidence_file(folder / tester::evidence_file_name));
         result = tester::review(run, known);
         test.command = run.command;

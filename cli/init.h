@@ -38,6 +38,6 @@ std::string variables_file_for(const std::string& worker_file, const std::string
 
 /// `redeliver init worker`: saves the options of `redeliver test` in a worker file, for use in CI.
 /// The values of variables go to an env file that git ignores.
-ExitCode init_worker(const InitWorkerOptions& options, Streams& streams);
+ExitCode init_worker(const InitWorkerOptions& typed, Streams& streams);
 
 }  // namespace redeliver::cli

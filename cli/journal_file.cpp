@@ -56,7 +56,7 @@ std::string header_line(const JournalHeader& header) {
 }
 
 JournalHeader read_header(const std::string& line, const std::string& path) {
-    if (line.find(R"("journal")") == std::string::npos)
+    if (!line.contains(R"("journal")"))
         throw UsageError(path +
                          ": this is no journal; give the --out folder of a run with --shard");
     const scenarios::json::Value document = scenarios::json::parse(line, path);

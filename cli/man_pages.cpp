@@ -198,7 +198,7 @@ std::string entry_of(const OptionInfo& option) {
 std::string synopsis_of(const ProgramInfo& program, const CommandInfo& command) {
     const auto font_of = [](char each) {
         if (std::isupper(static_cast<unsigned char>(each)) != 0) return 'I';
-        return std::string_view("[]|. ").find(each) == std::string_view::npos ? 'B' : 'R';
+        return std::string_view("[]|. ").contains(each) ? 'R' : 'B';
     };
     std::string text;
     for (const std::string& usage : usages_of(program, command)) {

@@ -83,7 +83,7 @@ void ReviewDialog::append(const std::string& lines) const {
             ? tester::migrated_accept_file(read_file(path))
             : fmt::format("# Answers and accepted findings for redeliver test.\nversion {}\n",
                           tester::accept_file_version);
-    const std::string line_end = text.find("\r\n") == std::string::npos ? "\n" : "\r\n";
+    const std::string line_end = text.contains("\r\n") ? "\r\n" : "\n";
     if (!text.empty() && !text.ends_with('\n')) text += line_end;
     write_file(path, text + tester::replaced(lines, "\n", line_end));
     if (std::error_code ignored; fs::exists(before))

@@ -52,7 +52,7 @@ std::vector<std::string> spellings_of(const std::string& word) {
 bool mentions(std::string_view text, std::string_view subject) {
     const std::string searched = searchable(text);
     const auto is_there = [&](const std::string& spelling) {
-        return searched.find(" " + spelling) != std::string::npos;
+        return searched.contains(" " + spelling);
     };
     std::istringstream words(searchable(subject));
     std::string word;

@@ -46,8 +46,7 @@ bool looks_like_a_story(const JsonValue& file) {
 
 /// The fallback of looks_like_a_story() for a text that is not valid JSON.
 bool mentions_story_keys(std::string_view text) {
-    return text.find("\"name\"") != std::string_view::npos &&
-           text.find("\"story\"") != std::string_view::npos;
+    return text.contains("\"name\"") && text.contains("\"story\"");
 }
 
 /// Strips a numeric suffix: `charge-2` gives `charge`. redeliver adds one to a name that is taken.

@@ -43,8 +43,8 @@ std::vector<std::string> write_logs(const WorkerFiles::Logs& logs, const fs::pat
     std::map<std::string, std::string> texts;
     for (const auto& log : logs) {
         std::string name = log->worker();
-        if (name.find("--publish") != std::string::npos) name = "publish";
-        if (name.find("--set-up") != std::string::npos) name = "set-up";
+        if (name.contains("--publish")) name = "publish";
+        if (name.contains("--set-up")) name = "set-up";
         const auto [text, is_first] = texts.emplace(name + ".log", "");
         text->second +=
             (is_first ? "" : "[redeliver starts it again]\n") + masked_program_text(log->text());

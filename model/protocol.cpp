@@ -80,7 +80,7 @@ std::string line_of_words(const std::vector<std::string>& words) {
         if (!line.empty()) line += ' ';
         if (line.size() > longest_line) return line += "...";
         const std::string_view shown = std::string_view(word).substr(0, longest_word);
-        const bool is_quoted = shown.empty() || shown.find(' ') != std::string_view::npos;
+        const bool is_quoted = shown.empty() || shown.contains(' ');
         line += fmt::format("{0}{1}{2}{0}", is_quoted ? "'" : "", shown,
                             shown.size() < word.size() ? "..." : "");
     }

@@ -76,8 +76,7 @@ const std::vector<Exercise>& all_exercises() {
     static const std::vector<Exercise> all = [] {
         std::vector<Exercise> exercises;
         for (const scenarios::EmbeddedFile& file : scenarios::embedded_exercises())
-            if (file.name.find('.') == std::string_view::npos)
-                exercises.push_back(read_exercise(file));
+            if (!file.name.contains('.')) exercises.push_back(read_exercise(file));
         return exercises;
     }();
     return all;

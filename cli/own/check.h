@@ -106,9 +106,9 @@ namespace own {
 /// Returns the kind of system for a class, and registers it so that stories can name it.
 template <class S>
 OwnKind& kind_for() {
-    static OwnKind& kind = [&]() -> OwnKind& {
+    static OwnKind& kind = *[&] {
         scenarios::add_system(kind_of<S>());
-        return kind_of<S>();
+        return &kind_of<S>();
     }();
     return kind;
 }

@@ -105,9 +105,8 @@ Redesigned search_redesigns(Prover& prover, const Scenario& story, const Counter
                                             .value_or(std::vector<Redesign>{})) {
                 if (prover.has_ended() || (has_fix() && prover.has_spent_much())) return found;
                 // Do not add a repair that only retries longer, or a second strength of one repair.
-                if (size > 1 &&
-                    (next.only_retries_longer ||
-                     so_far.family.find('[' + family_of(next) + ']') != std::string::npos))
+                if (size > 1 && (next.only_retries_longer ||
+                                 so_far.family.contains('[' + family_of(next) + ']')))
                     continue;
                 if (size > 1 && only_helps(story, violation, next)) continue;
                 const Redesign both = combined(so_far, next);

@@ -166,7 +166,7 @@ std::vector<HandlerLine> chat_code(const explore::CourseWords& words,
 
 bool is_poison_branch(const HandlerLine& line) {
     // A pipeline's paths have dots, as in `handlers.pay.steps.0`.
-    return line.path == "poison" || (line.depth > 0 && line.path.find('.') == std::string::npos);
+    return line.path == "poison" || (line.depth > 0 && !line.path.contains('.'));
 }
 
 }  // namespace redeliver::reports

@@ -169,8 +169,7 @@ private:
         if (trial.violations.empty()) return "";
         const LessonTrial::Violation& broken = trial.violations.front();
         const auto found = std::ranges::find_if(lesson_.wording, [&](const Wording& each) {
-            return each.promise == broken.promise &&
-                   broken.evidence.find(each.when) != std::string::npos;
+            return each.promise == broken.promise && broken.evidence.contains(each.when);
         });
         if (found == lesson_.wording.end() || found->harm.empty()) return "";
         return with_value(found->harm, "{message}", broken.subject);

@@ -43,7 +43,7 @@ std::size_t most_copies(const Trace& trace) {
     // The child messages of a fan-out have their parent's name, so their effects would look like
     // copies.
     if (std::ranges::any_of(trace.handler_lines, [](const model::HandlerLine& line) {
-            return line.options.find("children: ") != std::string::npos;
+            return line.options.contains("children: ");
         }))
         return 0;
     std::map<std::tuple<std::string, std::string, std::string>, std::size_t> counts;

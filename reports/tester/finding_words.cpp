@@ -301,7 +301,7 @@ std::string statement_line(const tester::Step& step, const tester::StepLabels& l
     std::istringstream words(labels.sql(step));
     std::string line;
     for (std::string word; words >> word;) line += (line.empty() ? "" : " ") + word;
-    return line.find(' ') == std::string::npos ? "" : scenarios::printable(line, longest);
+    return line.contains(' ') ? scenarios::printable(line, longest) : "";
 }
 
 /// Where the step is sent whose error is swallowed. Empty for any other cause.

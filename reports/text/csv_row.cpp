@@ -10,8 +10,7 @@ namespace {
 
 std::string csv_cell(std::string_view stranger) {
     constexpr std::string_view begins_a_formula = "=+-@\t\r";
-    const bool is_formula =
-        !stranger.empty() && begins_a_formula.find(stranger[0]) != std::string_view::npos;
+    const bool is_formula = !stranger.empty() && begins_a_formula.contains(stranger[0]);
     // An apostrophe makes a spreadsheet take the cell as text.
     std::string quoted = is_formula ? "\"'" : "\"";
     for (const char each : scenarios::printable(stranger)) {

@@ -52,7 +52,7 @@ std::string only_node_with_role(const Trace& trace, std::string_view role) {
 /// the step is then marked `forgot`.
 bool loses_an_entry(const TraceStep& step) {
     return (step.kind == "EntryRemoved" && step.mark == "forgot") ||
-           (step.kind == "BrokerForgot" && step.how.find("the entry is gone") != std::string::npos);
+           (step.kind == "BrokerForgot" && step.how.contains("the entry is gone"));
 }
 
 /// Fills in the step's `meaning` and `node`. `cause` is null if the trace does not hold it.

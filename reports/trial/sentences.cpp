@@ -98,7 +98,7 @@ void name_fault(std::string& text, std::uint32_t fault, const sim::Fault& what, 
     const std::string name = fmt::format("fault {}", fault + 1);
     if (step.as<sim::FaultFired>() != nullptr)
         text = fmt::format("{} fires {}", name, fault_text(what));
-    else if (text.find(name) == std::string::npos)
+    else if (!text.contains(name))
         text += ", " + name;
 }
 

@@ -51,7 +51,7 @@ public:
         RedisClient client = redis_.client();
         while (!client.create(group_).arrived()) System::sleep_for(1s);
         return [this, name, client,
-                batch = std::deque<Entry>()]() mutable -> std::optional<Delivery> {
+                batch = std::deque<Entry>()] mutable -> std::optional<Delivery> {
             const auto entry = next_of(batch, [&] { return fetch(client, name); });
             if (!entry || entry->fields.empty()) return {};
             return Delivery{system_.message_named(entry->about()).value(), [this, &client, entry] {
@@ -107,7 +107,7 @@ public:
                                           .max_poll_interval = settings_.timeout});
         client->subscribe({"jobs"});
         return [client,
-                batch = std::deque<kafka::ConsumerRecord>()]() mutable -> std::optional<Delivery> {
+                batch = std::deque<kafka::ConsumerRecord>()] mutable -> std::optional<Delivery> {
             const auto record = next_of(batch, [&] { return client->poll(1s); });
             if (!record) return {};
             const kafka::TopicPartition partition = record->partition;
@@ -150,7 +150,7 @@ public:
         // Delay the worker until `bind_after` into the trial. A later restart does not wait again.
         if (const Duration left = sim::wall_start + settings_.bind_after - System::now(); left > 0s)
             System::sleep_for(left);
-        return [this, channel = subscribe()]() mutable -> std::optional<Delivery> {
+        return [this, channel = subscribe()] mutable -> std::optional<Delivery> {
             if (const auto message = channel.next()) return delivery_of(channel, *message);
             System::sleep_for(1s);
             channel = subscribe();
@@ -191,12 +191,12 @@ private:
         using rabbitmq::Settlement;
         if (settings_.ack == "auto") return {message.message, [] { return true; }};
         return {message.message,
-                [this, channel, message]() mutable {
+                [this, channel, message] mutable {
                     system_.decided("ack", message.message);
                     return channel.ack(
                         message, settings_.ack == "multiple" ? Covers::multiple : Covers::one);
                 },
-                [this, channel, message]() mutable {
+                [this, channel, message] mutable {
                     system_.decided("requeue", message.message);
                     channel.nack(message,
                                  settings_.requeues ? Settlement::requeue : Settlement::discard);
@@ -225,7 +225,7 @@ public:
 
     Take consumer(const std::string&) override {
         return [this, client = sqs_.client(name("jobs")),
-                batch = std::deque<sqs::Received>()]() mutable -> std::optional<Delivery> {
+                batch = std::deque<sqs::Received>()] mutable -> std::optional<Delivery> {
             const auto message = next_of(
                 batch, [&] { return client.receive(static_cast<std::size_t>(settings_.batch)); });
             if (!message) return {};
@@ -289,7 +289,7 @@ public:
         if (settings_.is_orderly) options.listener = rocketmq::Listener::orderly;
         if (settings_.max_reconsume_times > 0)
             options.max_reconsume_times = static_cast<std::uint32_t>(settings_.max_reconsume_times);
-        return [client = rocket_.consumer(options)]() mutable -> std::optional<Delivery> {
+        return [client = rocket_.consumer(options)] mutable -> std::optional<Delivery> {
             const auto job = client.take();
             if (!job) return {};
             return Delivery{job->message, [&client, job] { return client.succeed(*job); },
@@ -330,7 +330,7 @@ public:
             .max_redeliver_count = static_cast<std::uint32_t>(settings_.max_redeliver_count)};
         return [this, client = pulsar_.consumer(options),
                 dead_letters =
-                    pulsar_.producer(dead_letter_topic)]() mutable -> std::optional<Delivery> {
+                    pulsar_.producer(dead_letter_topic)] mutable -> std::optional<Delivery> {
             const pulsar::Received job = client.receive();
             return Delivery{job.message,
                             [this, &client, job] {

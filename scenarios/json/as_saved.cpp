@@ -63,7 +63,7 @@ std::optional<Cause> other_encoding(std::string_view text, std::size_t at) {
 std::optional<Cause> markdown(std::string_view text, std::size_t at) {
     const std::size_t first =
         text.find_first_not_of(blanks, text.starts_with(byte_order_mark) ? 3 : 0);
-    const bool begins_as_json = std::string_view{"{[/"}.find(text[first]) != std::string_view::npos;
+    const bool begins_as_json = std::string_view{"{[/"}.contains(text[first]);
     std::size_t line = begins_as_json ? line_start(text, at) : 0;
     while (line < text.size()) {
         const std::size_t begin = text.find_first_not_of(" \t", line);

@@ -116,7 +116,7 @@ void Orders::add_promises() {
     };
     in_the_end(
         "p99_under_2s", "Of the orders that never fail, 99 % are paid within 2 s.",
-        [this, healthy]() -> Found {
+        [this, healthy] -> Found {
             if (100 * paid_in_time_ >= 99 * healthy()) return {};
             return fmt::format("{} of {} orders were not paid within 2 s",
                                healthy() - paid_in_time_, healthy());
@@ -137,7 +137,7 @@ void Orders::add_promises() {
         [this] { return has_failed_send; });
     in_the_end(
         "paid_orders_are_shipped", "The second group, if there is one, ships every paid order.",
-        [this, find]() -> Found {
+        [this, find] -> Found {
             if (shipping_consumers == 0) return {};
             std::set<std::string, std::less<>> shipped;
             const SqlAnswer rows = database.committed("shipments");

@@ -150,7 +150,7 @@ std::optional<RowChanged> DatabaseServer::packed(RowChange change, std::size_t t
     if (names_[table].columns == sim::Name::none) {
         std::string columns;
         for (const database::Column& column : tables().schema.tables[table].columns) {
-            if (column.name.find('=') != std::string::npos) return {};
+            if (column.name.contains('=')) return {};
             columns += column.name + '=';
         }
         names_[table].columns = world().intern(columns);

@@ -56,7 +56,7 @@ private:
 
 /// Takes the first field off `bytes`. Steps come from files too, so the bytes may be anything.
 std::string take_field(std::span<const std::uint8_t>& bytes, const model::StepContext& context) {
-    const auto take = [&]() -> std::uint8_t {
+    const auto take = [&] -> std::uint8_t {
         if (bytes.empty()) return 0;
         return std::exchange(bytes, bytes.subspan(1)).front();
     };

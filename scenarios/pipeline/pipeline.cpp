@@ -239,7 +239,7 @@ void Pipeline::add_service(const Service& service) {
     };
     running.endpoint =
         std::make_unique<Endpoint>(*this, service.name, scenarios::Role::service, most_calls,
-                                   [&running, serve]() -> std::function<Endpoint::Serve()> {
+                                   [&running, serve] -> std::function<Endpoint::Serve()> {
                                        running.load.clear();
                                        return [serve] { return Endpoint::Serve(serve); };
                                    });

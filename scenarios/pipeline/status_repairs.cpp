@@ -174,7 +174,7 @@ private:
     }
 
     void say(const std::string& clause) {
-        if (repair_.says.find(clause) == std::string::npos)
+        if (!repair_.says.contains(clause))
             repair_.says += (repair_.says.empty() ? "" : ", and ") + clause;
     }
 

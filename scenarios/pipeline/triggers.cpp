@@ -267,7 +267,7 @@ std::unique_ptr<Endpoint> make_api(Pipeline& system, const Handler& handler, std
     // The endpoint's callbacks are created before the endpoint, so they get it through this
     // pointer.
     const auto api = std::make_shared<Endpoint*>();
-    const auto start = [&system, &handler, api]() -> std::function<Endpoint::Serve()> {
+    const auto start = [&system, &handler, api] -> std::function<Endpoint::Serve()> {
         return [&system, &handler, api, shared = std::make_shared<SharedMemory>()] {
             return [api, interpreter = std::make_shared<Interpreter>(system, handler, shared)](
                        const Endpoint::Inbox::Received& request) {

@@ -72,14 +72,12 @@ bool has_word(std::string_view heading, std::initializer_list<std::string_view> 
     std::string plain = "_" + normalized(heading) + "_";
     for (char& each : plain)
         if (each < 'a' || each > 'z') each = '_';
-    return std::ranges::any_of(words, [&](std::string_view word) {
-        return plain.find(fmt::format("_{}_", word)) != std::string::npos;
-    });
+    return std::ranges::any_of(
+        words, [&](std::string_view word) { return plain.contains(fmt::format("_{}_", word)); });
 }
 
 bool names_a_rate(std::string_view heading) {
-    return has_word(heading, {"rate", "rps", "qps", "tps", "rpm", "per"}) ||
-           heading.find('/') != std::string_view::npos;
+    return has_word(heading, {"rate", "rps", "qps", "tps", "rpm", "per"}) || heading.contains('/');
 }
 
 bool names_a_count(std::string_view heading) {
@@ -311,9 +309,7 @@ private:
                                printable(cell, 40)));
         if (cell.find(':') != cell.rfind(':')) return amount;
         const std::string heading = normalized(heading_);
-        const auto shows = [&](std::string_view form) {
-            return !unit_ && heading.find(form) != std::string::npos;
-        };
+        const auto shows = [&](std::string_view form) { return !unit_ && heading.contains(form); };
         if (unit_ == 1min || (shows("m:ss") && !shows("h:mm"))) return amount / 60;
         if (unit_ == 1h || (shows("h:mm") && !shows("m:ss"))) return amount;
         refuse(row,
@@ -427,8 +423,7 @@ private:
     void refuse_unreadable_time() const {
         for (std::size_t row = 0; row < headings(); ++row)
             for (const std::string_view cell : table_.row(row).cells)
-                if (cell.find(':') != std::string_view::npos && cell.front() >= '0' &&
-                    cell.front() <= '9')
+                if (cell.contains(':') && cell.front() >= '0' && cell.front() <= '9')
                     refuse(row, not_a_time(cell));
     }
 

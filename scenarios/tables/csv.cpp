@@ -75,8 +75,8 @@ char separator_in(std::string_view text) {
         const std::string_view line = trimmed(beginning.substr(0, end + 1));
         beginning.remove_prefix(end + 1);
         lines += line.empty() ? 0 : 1;
-        with_semicolon += line.find(';') == std::string_view::npos ? 0 : 1;
-        with_tab += line.find('\t') == std::string_view::npos ? 0 : 1;
+        with_semicolon += line.contains(';') ? 1 : 0;
+        with_tab += line.contains('\t') ? 1 : 0;
     }
     if (2 * with_semicolon >= lines && with_semicolon > 0) return ';';
     return 2 * with_tab >= lines && with_tab > 0 ? '\t' : ',';
@@ -103,7 +103,7 @@ Csv::Csv(std::string text, const std::string& file, std::size_t most_rows)
             "it as CSV");
     if (auto converted = from_utf16(text_)) text_ = *std::move(converted);
     // Classic Mac OS ended lines with a lone CR, and some programs still do.
-    if (text_.find('\n') == std::string::npos) std::ranges::replace(text_, '\r', '\n');
+    if (!text_.contains('\n')) std::ranges::replace(text_, '\r', '\n');
     std::string_view whole = text_;
     if (whole.starts_with(utf8_mark)) whole.remove_prefix(utf8_mark.size());
     char separator = separator_in(whole);

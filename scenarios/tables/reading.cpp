@@ -259,8 +259,7 @@ char thousands_mark(std::string_view& rest) {
             rest.remove_prefix(blank.size());
             return ' ';
         }
-    if (rest.empty() || std::string_view{",.'"}.find(rest.front()) == std::string_view::npos)
-        return '\0';
+    if (rest.empty() || !std::string_view{",.'"}.contains(rest.front())) return '\0';
     const char mark = rest.front();
     rest.remove_prefix(1);
     return mark;

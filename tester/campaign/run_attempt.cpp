@@ -14,7 +14,7 @@ namespace {
 bool lacks_a_topic(std::string_view log) {
     return std::ranges::any_of(
         std::array{"Unknown Topic", "Unknown topic", "UnknownTopic", "UNKNOWN_TOPIC"},
-        [&](const char* words) { return log.find(words) != std::string_view::npos; });
+        [&](const char* words) { return log.contains(words); });
 }
 
 void fail(const NotTestable& error, RunContext& context, Result& result) {
@@ -29,8 +29,7 @@ void fail(const NotTestable& error, RunContext& context, Result& result) {
         why +=
             "; if it produces to a topic that it does not ask for by name, create all its "
             "topics with --topic";
-    if (setup.postgres && error.log() &&
-        error.log()->text().find("channel binding required") != std::string::npos)
+    if (setup.postgres && error.log() && error.log()->text().contains("channel binding required"))
         why +=
             "; channel_binding=require cannot work through redeliver's proxy, so use prefer "
             "for the test";

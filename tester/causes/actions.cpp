@@ -204,9 +204,7 @@ std::set<std::string> enqueues_in(const Record& baseline) {
 
 }  // namespace
 
-bool contains_text(std::string_view text, std::string_view part) {
-    return text.find(part) != std::string_view::npos;
-}
+bool contains_text(std::string_view text, std::string_view part) { return text.contains(part); }
 
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
     return std::ranges::find(words, word) != words.end();

@@ -118,7 +118,7 @@ bool fits_glob(const std::string& written, const std::string& found) {
         pattern.replace(at, secret_mark.size(), "*");
     std::string glob;
     for (const char c : pattern) glob += c == '*' ? std::string("*") : std::string{'\\', c};
-    return glob.find('*') != std::string::npos && ::fnmatch(glob.c_str(), found.c_str(), 0) == 0;
+    return glob.contains('*') && ::fnmatch(glob.c_str(), found.c_str(), 0) == 0;
 }
 
 bool covers_exact_value(const std::string& accepted, const std::string& found) {

@@ -101,7 +101,7 @@ bool AcceptedFindings::read(std::string_view line, const scenarios::Place& place
         throw scenarios::BadInput(place, fmt::format("found '{}', expected {}",
                                                      scenarios::printable(whole, 80), expected));
     };
-    const auto last = [&]() -> AcceptedFinding& {
+    const auto last = [&] -> AcceptedFinding& {
         if (all_.empty() || all_.back().place.file != place.file)
             refuse("a line such as 'finding  LOST' before it");
         if (line.empty()) refuse("a value after that word");

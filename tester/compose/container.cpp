@@ -109,8 +109,7 @@ struct ContainerReader {
     std::map<std::string, std::optional<Text>> variables_of(const Node& map) const {
         std::map<std::string, std::optional<Text>> all;
         for (const Node& member : map.members()) {
-            if (member.key.empty() || member.key.starts_with('-') ||
-                member.key.find('=') != std::string::npos)
+            if (member.key.empty() || member.key.starts_with('-') || member.key.contains('='))
                 member.reject(
                     "a variable whose name is not empty, has no '=', and starts with no '-'");
             all[member.key] = member.is_null()

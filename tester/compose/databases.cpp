@@ -53,7 +53,7 @@ private:
                 {fmt::format("createdb -O {} -- {}", user.word(), database.word())});
         for (const char* const extension : {"postgis", "pgvector", "timescaledb"})
             if (const std::string image = container.image.value() + container.stage.base_image;
-                image.find(extension) != std::string::npos)
+                image.contains(extension))
                 commands_.push_back(
                     {"",
                      {fmt::format("The image of {} has {}. Install that for this machine's "

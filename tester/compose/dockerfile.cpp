@@ -217,7 +217,7 @@ private:
     void add_environment(const Instruction& instruction) {
         std::vector<Text> words = words_of(instruction);
         // The old form, `ENV NAME some words`, sets one variable.
-        if (words.size() > 1 && words.front().value().find('=') == std::string::npos) {
+        if (words.size() > 1 && !words.front().value().contains('=')) {
             for (std::size_t at = 1; at < words.size(); ++at)
                 words.front().append(at == 1 ? "=" : " ").append(words[at]);
             words.resize(1);

@@ -63,7 +63,7 @@ private:
     EnvLine named(std::string_view name) const {
         const auto is_allowed = [](unsigned char c) {
             return std::isalnum(c) != 0 || c > 127 ||
-                   std::string_view("_.-[]").find(static_cast<char>(c)) != std::string_view::npos;
+                   std::string_view("_.-[]").contains(static_cast<char>(c));
         };
         if (name.empty() || name.starts_with('-') || !std::ranges::all_of(name, is_allowed))
             throw scenarios::BadInput(

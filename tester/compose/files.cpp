@@ -52,7 +52,7 @@ std::string read_text(const Path& file) {
     if (scenarios::json::is_utf16(text))
         throw scenarios::BadInput({file, 1}, "found UTF-16, expected a file saved as UTF-8");
     if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
-    if (text.find('\n') == std::string::npos) std::ranges::replace(text, '\r', '\n');
+    if (!text.contains('\n')) std::ranges::replace(text, '\r', '\n');
     std::erase(text, '\r');
     const std::size_t valid = std::min(scenarios::valid_utf8(text), text.find('\0'));
     if (valid == text.size()) return text;

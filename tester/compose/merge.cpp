@@ -194,7 +194,7 @@ private:
         if (depth == longest_chain) item.reject("at most 16 levels of 'include', without a circle");
         std::vector<Path> files;
         for (const Node& path : one_or_more(item.is_map() ? item["path"] : item)) {
-            if (path.scalar().find("://") != std::string::npos || path.text.starts_with("git@")) {
+            if (path.scalar().contains("://") || path.text.starts_with("git@")) {
                 merged_.checks.push_back(fmt::format(
                     "Line {} of {} includes a remote file, which was not read. Download it, and "
                     "name it with --compose.",

@@ -26,7 +26,7 @@ std::vector<std::string_view> absolute_paths_in(std::string_view text, bool is_s
     std::vector<std::string_view> paths;
     for (std::size_t at = text.find('/'); at != std::string_view::npos;
          at = text.find('/', at + 1)) {
-        if (at == 0 ? !is_start : before.find(text[at - 1]) == std::string_view::npos) continue;
+        if (at == 0 ? !is_start : !before.contains(text[at - 1])) continue;
         const std::string_view path =
             text.substr(at, text.find_first_of(" \t\n'\"),;&|<>:$", at) - at);
         if (path.size() > 1 && path[1] != '/') paths.push_back(path);

@@ -7,9 +7,7 @@
 namespace redeliver::tester::compose {
 namespace {
 
-bool is_among(char c, std::string_view letters) {
-    return letters.find(c) != std::string_view::npos;
-}
+bool is_among(char c, std::string_view letters) { return letters.contains(c); }
 
 std::string single_quoted(std::string_view text) {
     const auto is_plain = [](char c) {

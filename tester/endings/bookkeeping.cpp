@@ -15,8 +15,7 @@ namespace {
 /// Such a table exists because messages and requests come more than once. It has an entry for
 /// each, unlike a counter of Redis that they all share.
 bool tracks_deliveries(const std::string& table, const std::string& column) {
-    const bool is_shared =
-        table.starts_with("Redis ") && column == "value" && table.find('*') == std::string::npos;
+    const bool is_shared = table.starts_with("Redis ") && column == "value" && !table.contains('*');
     return !is_shared && is_named_like(table, "idempotency inbox outbox dedup processed webhook");
 }
 

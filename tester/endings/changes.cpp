@@ -95,7 +95,7 @@ bool is_time_stamp(const Cell& cell) {
     // To set `expires_at` to the current time revokes something.
     if (!time || !old || *old > *time) return false;
     // A date such as `billed_on` marks a day's work as done.
-    if (!number_in(cell.value) && cell.value.find(':') == std::string::npos) return false;
+    if (!number_in(cell.value) && !cell.value.contains(':')) return false;
     const auto lies_in = [at = *time](TimeSpan span) {
         return at >= span.from - rounding && at <= span.to + 1;
     };
@@ -120,9 +120,9 @@ bool is_ignored(const IgnoreList& list, const std::string& name) {
         const std::string pattern = with_key_masked(typed);
         // No table has a colon in its name, so such a key needs no "Redis".
         constexpr std::string_view redis = "Redis ";
-        return matches(pattern, name) || (name.starts_with(redis) && !pattern.starts_with(redis) &&
-                                          pattern.find(':') != std::string::npos &&
-                                          matches(pattern, name.substr(redis.size())));
+        return matches(pattern, name) ||
+               (name.starts_with(redis) && !pattern.starts_with(redis) && pattern.contains(':') &&
+                matches(pattern, name.substr(redis.size())));
     });
 }
 

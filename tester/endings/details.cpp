@@ -35,10 +35,9 @@ std::string lasting_value(const std::string& value, const TrialWrites& trial) {
 bool is_for_tracing(const std::string& name) {
     std::string letters = sim::lower_case(name);
     std::erase_if(letters, [](char c) { return c == '-' || c == '_'; });
-    return std::ranges::any_of(
-        std::array{"trace", "spanid", "baggage", "correlation", "requestid", "telemetry", "xb3",
-                   "datadog", "newrelic"},
-        [&](const char* word) { return letters.find(word) != std::string::npos; });
+    return std::ranges::any_of(std::array{"trace", "spanid", "baggage", "correlation", "requestid",
+                                          "telemetry", "xb3", "datadog", "newrelic"},
+                               [&](const char* word) { return letters.contains(word); });
 }
 
 bool is_for_transport(std::string_view header) {

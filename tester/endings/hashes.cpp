@@ -43,7 +43,7 @@ std::vector<std::string> hashes_of(std::string_view text) {
 
 bool may_be_hash(std::string_view value) {
     constexpr std::size_t md5_in_base64 = 22;
-    return value.size() >= md5_in_base64 && value.find(' ') == std::string_view::npos;
+    return value.size() >= md5_in_base64 && !value.contains(' ');
 }
 
 bool is_hash_of_a_word(std::string_view value, std::string_view text) {
@@ -57,7 +57,7 @@ bool is_hash_of_a_word(std::string_view value, std::string_view text) {
     const std::string forms = fmt::format("{} {}", value, sim::lower_case(value));
     for (const std::string_view word : words)
         for (const std::string& hash : hashes_of(word))
-            if (forms.find(hash) != std::string::npos) return true;
+            if (forms.contains(hash)) return true;
     return false;
 }
 

@@ -173,8 +173,7 @@ bool is_deadline_name(std::string_view column) {
 bool is_named_like(std::string_view name, std::string_view words) {
     const std::string own = fmt::format("_{}_", in_snake_case(name));
     return std::ranges::any_of(words_in(words), [&](std::string_view word) {
-        return own.find(fmt::format("_{}_", word)) != std::string::npos ||
-               own.find(fmt::format("_{}s_", word)) != std::string::npos;
+        return own.contains(fmt::format("_{}_", word)) || own.contains(fmt::format("_{}s_", word));
     });
 }
 

@@ -52,8 +52,7 @@ std::vector<std::string> RealRows::identity_of(const Row& cells, Write::Kind kin
                     cell != other->cells.end() && cell->second.text() != first.text())
                     add(column);
     for (const auto& [column, value] : cells)
-        if (columns.empty() && !trial_.key.empty() && value.find(trial_.key) != std::string::npos)
-            add(column);
+        if (columns.empty() && !trial_.key.empty() && value.contains(trial_.key)) add(column);
     return columns;
 }
 

@@ -101,7 +101,7 @@ std::vector<Reference::Link> links_of(const std::vector<RowPattern>& patterns,
 bool Reference::Link::holds(const Change& stored, const Change& message) const {
     const std::string& value = stored.cells.at(row_column).value;
     const std::string& text = message.cells.at(sent_column).value;
-    return is_hashed ? is_hash_of_a_word(value, text) : text.find(value) != std::string::npos;
+    return is_hashed ? is_hash_of_a_word(value, text) : text.contains(value);
 }
 
 Reference::Reference(Evidence evidence)

@@ -111,7 +111,7 @@ bool mentions_today(std::string_view text, double now) {
     return false;
 }
 
-bool has_key_mark(std::string_view text) { return text.find("{key") != std::string_view::npos; }
+bool has_key_mark(std::string_view text) { return text.contains("{key"); }
 
 std::string without_key(std::string text, const std::string& key, std::string_view mark) {
     // A key that is only a number cannot be told from an amount.
@@ -133,8 +133,7 @@ bool is_random_id(std::string_view text) {
 
 std::vector<std::string_view> words_in(std::string_view text, std::string_view also) {
     const auto is_part = [&](char c) {
-        return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-               also.find(c) != std::string_view::npos;
+        return std::isalnum(static_cast<unsigned char>(c)) != 0 || also.contains(c);
     };
     std::vector<std::string_view> words;
     while (!text.empty()) {

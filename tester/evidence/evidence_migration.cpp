@@ -30,7 +30,7 @@ bool has_lock_clause(const Step& step, const Record& record) {
         if (event.what != step.command || event.service != step.service) return false;
         return std::ranges::any_of(
             std::array{"for update", "FOR UPDATE", "for no key", "FOR NO KEY"},
-            [&](const char* words) { return event.request.find(words) != std::string::npos; });
+            [&](const char* words) { return event.request.contains(words); });
     });
 }
 

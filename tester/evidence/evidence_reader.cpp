@@ -144,7 +144,7 @@ private:
         if constexpr (std::is_same_v<Type, WorkerLog>) {
             std::pair<std::string, std::string> stored;
             read(value, stored);
-            auto log = std::make_shared<WorkerLog>(stored.first);
+            const auto log = std::make_shared<WorkerLog>(stored.first);
             log->append(stored.second);
             return log;
         } else {

@@ -34,7 +34,7 @@ std::string operation_name(const HttpCall& call, const HttpCall* twin, const std
         std::string& segment = segments[i];
         const bool is_number =
             !segment.empty() && segment.find_first_not_of("0123456789") == std::string::npos;
-        if (is_number || !ids_in(segment).empty() || segment.find(key) != std::string::npos ||
+        if (is_number || !ids_in(segment).empty() || segment.contains(key) ||
             (twin != nullptr && twin->path().at(i) != segment))
             segment = any_id;
     }

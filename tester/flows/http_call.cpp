@@ -91,15 +91,14 @@ std::size_t FlowRun::failures_before(const FlowRequest& request) const {
 bool is_credential(const std::string& name) {
     return std::ranges::any_of(
         std::array{"authorization", "cookie", "token", "csrf", "session", "api-key", "user-id"},
-        [&](const char* part) { return name.find(part) != std::string::npos; });
+        [&](const char* part) { return name.contains(part); });
 }
 
 bool is_idempotent(const HttpCall& call, const std::string& key) {
     const model::http::Request& request = call.request;
     if (request.method == "PUT" || request.method == "DELETE") return true;
     const auto has_key = [&](std::string_view text) {
-        return text.find(key) != std::string::npos ||
-               sim::lower_case(text).find("idempotency") != std::string::npos;
+        return text.contains(key) || sim::lower_case(text).contains("idempotency");
     };
     // A key in the middle of the path or in a token says whose request it is, and not which.
     const std::string& target = request.target;

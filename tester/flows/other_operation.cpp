@@ -107,7 +107,7 @@ void add_tokens(const HttpCall& call, std::set<std::string, std::less<>>& tokens
 /// It keeps the key of the run, or else its form, as a UUID or a time must.
 std::string other_token(std::string token, const std::string& key) {
     const std::size_t digit = token.find_last_of("0123456789");
-    if (token.find(key) != std::string::npos || digit == std::string::npos) return token + "-2";
+    if (token.contains(key) || digit == std::string::npos) return token + "-2";
     token[digit] = token[digit] == '1' ? '0' : '1';
     return token;
 }
@@ -133,7 +133,7 @@ HttpCall with_new_keys(const FlowRun& live, const FlowRun& recorded) {
     request.target = renewed(request.target, false);
     if (!request.fields.contains("content-encoding")) request.body = renewed(request.body, false);
     for (auto& [name, value] : request.fields)
-        if (name.find("idempotency") != std::string::npos)
+        if (name.contains("idempotency"))
             value = renewed(value, true);
         else if (name.ends_with("-id") && !is_credential(name))
             value = renewed(value, false);

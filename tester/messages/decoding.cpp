@@ -36,8 +36,7 @@ std::string unescaped(std::string_view text) {
         const std::size_t digits = escape == 'u' ? 4 : escape == 'x' ? 2 : 0;
         const std::string code = hex_decoded(text.substr(at + 1, digits));
         if (code.empty()) {
-            plain +=
-                std::string_view("nrtbf").find(escape) == std::string_view::npos ? escape : '\n';
+            plain += std::string_view("nrtbf").contains(escape) ? '\n' : escape;
             continue;
         }
         plain += code.size() == 2 && code.front() != '\0' ? ' ' : code.back();
@@ -50,9 +49,7 @@ std::string unescaped(std::string_view text) {
 /// shift the digits, so the parts between `/`, `-` and `_` are tried too.
 void add_decoded_runs(std::string_view text, std::string_view symbols,
                       std::vector<std::string>& forms) {
-    const auto is_part = [&](char c) {
-        return sim::is_alphanumeric(c) || symbols.find(c) != std::string_view::npos;
-    };
+    const auto is_part = [&](char c) { return sim::is_alphanumeric(c) || symbols.contains(c); };
     while (!text.empty()) {
         const auto size =
             static_cast<std::size_t>(std::ranges::find_if_not(text, is_part) - text.begin());
@@ -104,8 +101,7 @@ bool stands_alone(std::string_view text, std::size_t at, std::string_view key) {
     if (!std::ranges::all_of(key, is_decimal)) return true;
     // A bare number is not the key where it is part of a date, a time, a decimal or an entry id.
     const auto joins = [&](std::size_t mark, std::size_t digit) {
-        return std::string_view("-.:").find(text[mark]) != std::string_view::npos &&
-               is_decimal(text[digit]);
+        return std::string_view("-.:").contains(text[mark]) && is_decimal(text[digit]);
     };
     return !(at >= 2 && joins(at - 1, at - 2)) && !(end + 1 < text.size() && joins(end, end + 1));
 }
@@ -180,8 +176,8 @@ DecodedText::DecodedText(std::string_view bytes) : forms_{std::string(bytes)} {
              ++next) {
             const std::string_view text = forms_[next];
             std::vector<std::string> more;
-            if (text.find('%') != std::string_view::npos) more.push_back(percent_decoded(text));
-            if (text.find('\\') != std::string_view::npos) more.push_back(unescaped(text));
+            if (text.contains('%')) more.push_back(percent_decoded(text));
+            if (text.contains('\\')) more.push_back(unescaped(text));
             std::erase(more, text);
             // Runs of digits are broken by escapes, and are found again in the unescaped text.
             if (more.empty() || text.starts_with("\\x")) add_decoded_runs(text, "+/-_", more);
@@ -206,7 +202,7 @@ bool DecodedText::mentions(std::string_view key) const {
     for (char& c : upper)
         if (c >= 'a' && c <= 'f') c = static_cast<char>(c - 'a' + 'A');
     return binary.size() == 16 && std::ranges::any_of(forms_, [&](const std::string& form) {
-               return form.find(binary) != std::string::npos || has_word(form, upper);
+               return form.contains(binary) || has_word(form, upper);
            });
 }
 

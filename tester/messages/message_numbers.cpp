@@ -68,14 +68,14 @@ std::uint64_t MessageNumbers::reserve(std::uint32_t count) {
     for (std::string text; lines >> number && std::getline(lines >> std::ws, text);)
         next_by_message[text] = std::min(number, highest_number);
     // The content of a file would make the line too long.
-    const bool has_file = message_.text().find("@hex=") != std::string::npos;
+    const bool has_file = message_.text().contains("@hex=");
     std::string name = has_file ? message_.key_pattern() : message_.text();
     std::ranges::replace(name, '\n', ' ');
     std::uint64_t& stored = next_by_message[name.substr(name.find_first_not_of(" \t"))];
     // Two templates may differ only in other fields, and then their keys are the same.
     std::uint64_t first = std::max(next_, stored);
     for (const auto& [text, next] : next_by_message)
-        if (text.find(message_.key_pattern()) != std::string::npos) first = std::max(first, next);
+        if (text.contains(message_.key_pattern())) first = std::max(first, next);
     first = first_free(first, count);
     stored = next_ = first + count;
 

@@ -167,8 +167,7 @@ bool MessageTemplate::is_ordered() const {
 }
 
 bool names_a_file(std::string_view text) {
-    return text.starts_with("@file=") ||
-           (!text.starts_with('{') && text.find(" @file=") != std::string_view::npos);
+    return text.starts_with("@file=") || (!text.starts_with('{') && text.contains(" @file="));
 }
 
 std::string with_file_content(std::string_view text,

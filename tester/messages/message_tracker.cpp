@@ -174,8 +174,7 @@ Messages MessageTracker::named_by(const model::Request& request) {
     for (const std::string& text : request.texts) {
         merge(messages, messages_in(text));
         for (const auto& [id, message] : short_ids_)
-            if (text.find(id) != std::string::npos && with_placeholder(text, id) != text)
-                merge(messages, {message});
+            if (text.contains(id) && with_placeholder(text, id) != text) merge(messages, {message});
     }
     return messages;
 }

@@ -62,7 +62,7 @@ Tokens tokens_of(std::string_view sql, std::string_view signs = "();") {
             // The next name is no part of `plans.*`.
             if (c == '*' && !tokens.empty() && tokens.back().ends_with('.'))
                 tokens.back() += c;
-            else if (signs.find(c) != std::string_view::npos)
+            else if (signs.contains(c))
                 tokens.emplace_back(1, c);
             ++at;
         }

@@ -134,7 +134,7 @@ bool is_go_program(pid_t process) {
     const Descriptor file(
         ::open(fmt::format("/proc/{}/exe", process).c_str(), O_RDONLY | O_CLOEXEC));
     const Image program(file, 0);
-    return program.content(program.header.e_shstrndx).find(".go.buildinfo") != std::string::npos;
+    return program.content(program.header.e_shstrndx).contains(".go.buildinfo");
 }
 
 GoClock::GoClock(pid_t process, Descriptor memory, std::uintptr_t offsets, Duration ahead)

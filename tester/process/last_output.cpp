@@ -13,9 +13,8 @@ bool names_an_error(std::string_view line) {
     // Indented lines are source code or the properties of an error.
     if (line.starts_with(' ')) return false;
     const std::string lower = sim::lower_case(line);
-    return std::ranges::any_of(
-        std::array{"error", "exception", "panic:", "fatal", "critical"},
-        [&](const char* word) { return lower.find(word) != std::string::npos; });
+    return std::ranges::any_of(std::array{"error", "exception", "panic:", "fatal", "critical"},
+                               [&](const char* word) { return lower.contains(word); });
 }
 
 std::vector<std::string> last_output_of_services(const NotTestable& error,

@@ -75,8 +75,8 @@ Doing activity_of(const std::string& thread) {
     // It has woken up between the two reads.
     if (place == "0" && text_of(thread + "/syscall") == "running") return Doing::running;
     // The keeper is about to let its system call through.
-    if (place.find("seccomp") != std::string::npos) return Doing::running;
-    if (place.find("nanosleep") != std::string::npos) return Doing::sleeping;
+    if (place.contains("seccomp")) return Doing::running;
+    if (place.contains("nanosleep")) return Doing::sleeping;
     if (place == "do_wait") return Doing::awaiting_a_child;
     if (place == "wait_woken" || place == "sk_wait_data") return Doing::awaiting_a_socket;
     // The name of poll depends on what the kernel's compiler has inlined.
@@ -201,7 +201,7 @@ bool has_armed_timerfd(pid_t process) {
     return std::ranges::any_of(open_files_of(process), [&](const auto& file) {
         if (!file.second.ends_with("[timerfd]")) return false;
         const std::string text = text_of(fmt::format("/proc/{}/fdinfo/{}", process, file.first));
-        return !text.empty() && text.find("it_value: (0, 0)") == std::string::npos;
+        return !text.empty() && !text.contains("it_value: (0, 0)");
     });
 }
 
@@ -237,7 +237,7 @@ std::optional<std::vector<std::uint64_t>> instructions_of_stopped(pid_t process)
 std::optional<Mapping> mapping_of(pid_t process, std::string_view name) {
     std::ifstream maps(fmt::format("/proc/{}/maps", process));
     for (std::string line; std::getline(maps, line);)
-        if (line.find(name) != std::string::npos)
+        if (line.contains(name))
             return Mapping{std::stoull(line, nullptr, 16),
                            std::stoull(line.substr(line.find('-') + 1), nullptr, 16)};
     return {};

@@ -106,7 +106,7 @@ void DatabaseAddress::read_authority(std::string_view authority) {
     if (at != std::string_view::npos) user_ = authority.substr(0, at + 1);
     authority.remove_prefix(user_.size());
     // Programs disagree about which of two ends the password.
-    if (authority.find('@') != std::string_view::npos || path_.find('@') != std::string::npos)
+    if (authority.contains('@') || path_.contains('@'))
         refuse_url(url_, "only one @ (in a password, write %40 for @ and %2F for /)");
     const auto colon = authority.rfind(':');
     const bool has_port = colon != std::string_view::npos && !authority.ends_with(']');

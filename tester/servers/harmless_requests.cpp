@@ -16,7 +16,7 @@ bool is_plain_statement(const model::Request& request) {
     const auto has_side_effect = [](std::string text) {
         text = sim::lower_case(text);
         return std::ranges::any_of(std::array{"notify", "_lock", "nextval", "setval", "dblink"},
-                                   [&](const char* word) { return text.find(word) != text.npos; });
+                                   [&](const char* word) { return text.contains(word); });
     };
     return verbs.contains(request.name.substr(0, request.name.find(' '))) &&
            std::ranges::none_of(request.texts, has_side_effect) &&
@@ -35,7 +35,7 @@ bool leaves_no_trace(std::string_view server, const model::Request& request,
     if (server == "Redis") return redis_reads.contains(request.name);
     // The last message of PostgreSQL's reply says whether a transaction is open.
     const bool is_uncommitted = server == "PostgreSQL" && reply.bytes.ends_with("Z\0\0\0\5T"sv) &&
-                                reply.bytes.find("COMMIT") == std::string::npos;
+                                !reply.bytes.contains("COMMIT");
     return (is_log_empty || is_uncommitted) && is_plain_statement(request);
 }
 

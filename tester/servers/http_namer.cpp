@@ -41,8 +41,8 @@ public:
             http->method + " " + percent_decoded(http->target.substr(0, http->target.find('?')));
         const std::string name = without_path_ids(line);
         asked_.push_back({http->method, name, std::exchange(has_continued_, false)});
-        const bool offers_http2 = http->fields.contains("upgrade") &&
-                                  http->fields.at("upgrade").find("h2c") != std::string::npos;
+        const bool offers_http2 =
+            http->fields.contains("upgrade") && http->fields.at("upgrade").contains("h2c");
         // What another service does with any other request is not known.
         const bool only_reads = model::access_of_http(http->method) == model::Access::reads;
         return Request{.size = size,

@@ -42,7 +42,7 @@ public:
         command_ = fields.empty() ? "hello" : fields.front().name;
         // Drivers send only their first hello in the format from before MongoDB 3.6.
         const auto has_word = [&](const char* word) {
-            return bytes.substr(0, request.size).find(word) != std::string_view::npos;
+            return bytes.substr(0, request.size).contains(word);
         };
         if (fields.empty() &&
             std::ranges::none_of(std::array{"hello", "ismaster", "isMaster"}, has_word))

@@ -144,7 +144,7 @@ public:
             if (request.line.empty()) note_unparsed("a statement that was never prepared");
             break;
         default:
-            if (harmless_commands.find(bytes[packet_head]) == std::string_view::npos)
+            if (!harmless_commands.contains(bytes[packet_head]))
                 note_unparsed(fmt::format("the unknown command 0x{:02x}",
                                           static_cast<unsigned char>(bytes[packet_head])));
             return request;
@@ -243,7 +243,7 @@ void skip_mysql_account_statement(std::string& packet) {
         text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
         if (!text.starts_with("--") && !text.starts_with('#') && !text.starts_with("/* ")) break;
         const std::string_view end = text.front() == '/' ? "*/" : "\n";
-        if (text.find(end) == std::string_view::npos) return;
+        if (!text.contains(end)) return;
         text.remove_prefix(text.find(end) + end.size());
     }
     if (text.find(';') < text.find_last_not_of("; \t\r\n")) return;

@@ -278,9 +278,9 @@ private:
         }
         own_ = Link{std::move(*socket)};
         const std::string info = exchange(*own_, {"INFO", "server"}).bytes;
-        is_valkey_ = info.find("valkey_version") != std::string::npos;
+        is_valkey_ = info.contains("valkey_version");
         return std::ranges::any_of(process_->processes(), [&](pid_t each) {
-            return info.find(fmt::format("process_id:{}\r", each)) != std::string::npos;
+            return info.contains(fmt::format("process_id:{}\r", each));
         });
     }
 

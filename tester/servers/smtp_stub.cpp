@@ -24,8 +24,7 @@ constexpr std::array mail_faults = {
 
 /// `a@b.test` of `RCPT TO:<a@b.test> NOTIFY=NEVER`.
 std::string address_in(std::string_view line) {
-    const std::size_t begin =
-        line.find('<') == std::string_view::npos ? line.find(':') : line.find('<');
+    const std::size_t begin = line.contains('<') ? line.find('<') : line.find(':');
     line.remove_prefix(begin + 1);
     return std::string(line.substr(0, line.find_first_of(">\r")));
 }

@@ -25,9 +25,7 @@ struct Origin {
     std::string sender_path = {};
 };
 
-bool has_text(std::string_view text, std::string_view part) {
-    return text.find(part) != std::string_view::npos;
-}
+bool has_text(std::string_view text, std::string_view part) { return text.contains(part); }
 
 /// Those that call the user's code. A client, which the user's code calls, is none.
 void add_libraries(std::string_view frame, std::set<std::string>& libraries) {

@@ -53,8 +53,7 @@ bool StackLog::may_have_harmed(std::string_view text) {
                                   "never ends",
                                   "exit code 28",
                                   "exit code 52"};
-    return std::ranges::any_of(
-        signs, [&](const char* sign) { return text.find(sign) != std::string_view::npos; });
+    return std::ranges::any_of(signs, [&](const char* sign) { return text.contains(sign); });
 }
 
 void StackLog::read() {

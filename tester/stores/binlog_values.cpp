@@ -240,9 +240,8 @@ ColumnFormat read_format(std::uint64_t type, ByteCursor& metadata) {
 
 std::string read_value(ByteCursor& row, ColumnFormat format, const MysqlColumn& column) {
     const auto integer = [&](std::size_t size) {
-        return column.full_type.find("unsigned") == std::string::npos
-                   ? std::to_string(row.signed_little(size))
-                   : std::to_string(row.little(size));
+        return !column.full_type.contains("unsigned") ? std::to_string(row.signed_little(size))
+                                                      : std::to_string(row.little(size));
     };
     using enum FieldType;
     switch (static_cast<FieldType>(format.type)) {

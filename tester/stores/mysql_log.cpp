@@ -45,7 +45,7 @@ std::string_view without_leading_comments(std::string_view text) {
         if (!text.starts_with("--") && !text.starts_with('#') && !text.starts_with("/* "))
             return text;
         const std::string_view end = text.front() == '/' ? "*/" : "\n";
-        if (text.find(end) == std::string_view::npos) return text;
+        if (!text.contains(end)) return text;
         text.remove_prefix(text.find(end) + end.size());
     }
 }
@@ -117,8 +117,7 @@ void MysqlLog::consider_statements(const binlog::Events& events) {
             is({"drop database", "drop schema", "create or replace database",
                 "create or replace schema"});
         for (const auto& [id, mirror] : mirrors_)
-            if (words.find(spaced_words(is_about_database ? id.database : id.name)) !=
-                std::string::npos)
+            if (words.contains(spaced_words(is_about_database ? id.database : id.name)))
                 suspects_.insert(id);
     }
     if (has_ddl || suspects_all) read_catalog();

@@ -172,8 +172,7 @@ void PostgresServer::start_with(std::uint16_t port, const Settings& settings) {
     server.environment["LD_BIND_NOW"] = "1";
     process_ = programs_.start(server, [&] {
         std::ifstream file(data_ + "/postmaster.pid");
-        return std::string(std::istreambuf_iterator<char>(file), {}).find("\nready") !=
-               std::string::npos;
+        return std::string(std::istreambuf_iterator<char>(file), {}).contains("\nready");
     });
 }
 

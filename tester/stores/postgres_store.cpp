@@ -223,9 +223,7 @@ private:
     }
 
     void note_timeouts(std::string_view text) {
-        if (text.find("_timeout") == std::string_view::npos &&
-            text.find("_TIMEOUT") == std::string_view::npos)
-            return;
+        if (!text.contains("_timeout") && !text.contains("_TIMEOUT")) return;
         for (const char* const name : session_timeouts)
             if (turns_on_setting(text, name)) timeouts_.insert(name);
     }

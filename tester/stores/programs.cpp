@@ -23,7 +23,7 @@ std::string telling_line(const std::string& errors) {
     std::string last;
     for (std::string line; std::getline(lines, line);) {
         for (const char* const word : {"ERROR", "FATAL", "error", "Error"})
-            if (line.find(word) != std::string::npos) return line;
+            if (line.contains(word)) return line;
         if (!line.empty()) last = line;
     }
     return last;

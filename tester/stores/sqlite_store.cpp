@@ -62,7 +62,7 @@ std::string value_of(std::string_view literal) {
 
 /// SQLite itself goes by the parts of a type's name.
 Column::Type type_of_declared(const std::string& type) {
-    const auto has = [&](const char* part) { return type.find(part) != std::string::npos; };
+    const auto has = [&](const char* part) { return type.contains(part); };
     if (has("DATE") || has("TIME")) return Column::Type::time;
     constexpr std::array numbers = {"INT", "REAL", "FLOA", "DOUB", "NUM", "DEC"};
     return std::ranges::any_of(numbers, has) ? Column::Type::number : Column::Type::other;
@@ -173,7 +173,7 @@ private:
         });
         // The client has the same exit code for every error.
         const std::string why = error.what();
-        if (has_same_columns && why.find("is locked") == std::string::npos) set_undo_failure(why);
+        if (has_same_columns && !why.contains("is locked")) set_undo_failure(why);
         return false;
     }
 

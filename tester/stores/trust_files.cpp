@@ -29,7 +29,7 @@ std::set<std::string> installation_prefixes(const std::vector<std::string>& word
                                       variable_or_empty("HOME") + "/.local"};
     std::string text = fmt::format("{} {}", fmt::join(words, " "), variable_or_empty("PATH"));
     for (char& c : text)
-        if (std::string_view(":='\";(").find(c) != std::string_view::npos) c = ' ';
+        if (std::string_view(":='\";(").contains(c)) c = ' ';
     std::istringstream parts(text);
     for (std::string part; parts >> part;)
         if (const std::size_t at = part.rfind("/bin"); at != std::string::npos)

@@ -185,7 +185,7 @@ std::string read_lines(const std::string& file, const ReadFile& read_file) {
         throw scenarios::BadInput({file, 1, 0},
                                   scenarios::json::unreadable_as_a_whole(text).value());
     if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
-    if (text.find('\n') == std::string::npos) std::ranges::replace(text, '\r', '\n');
+    if (!text.contains('\n')) std::ranges::replace(text, '\r', '\n');
     return text;
 }
 

@@ -23,7 +23,7 @@ std::vector<Fault> default_faults(const Setup& setup, const Topology& topology) 
     for (const WorkerFault* const row : rows)
         if (row->needs == WorkerFault::Needs::nothing) add(*row);
     // A worker that never learns its name is the same after `killed before`.
-    const auto has_name = [](const std::string& word) { return word.find("{name}") != word.npos; };
+    const auto has_name = [](const std::string& word) { return word.contains("{name}"); };
     const bool uses_names = std::ranges::any_of(topology.services, [&](const Service& service) {
         return std::ranges::any_of(service.command, has_name);
     });

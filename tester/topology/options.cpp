@@ -33,7 +33,7 @@ void check_publishing(Options& options) {
             "--producer needs --publish with a command that gives the program its work, such as "
             "'./insert-orders {keys}'");
     if (!setup.publish) return;
-    if (setup.publish->find("{keys}") == std::string::npos)
+    if (!setup.publish->contains("{keys}"))
         throw std::invalid_argument(
             fmt::format("--publish: found '{}', expected a command with {{keys}}, such as 'node "
                         "publish.js {{keys}}'",

@@ -161,7 +161,7 @@ struct Setup {
     bool has_own_work() const { return has_request() || is_scheduled; }
     bool has_key(std::size_t request) const {
         if (has_flows()) return operation.is_idempotent;
-        return requests.at(request).find("{key") != std::string::npos;
+        return requests.at(request).contains("{key");
     }
     bool has_keyed_request() const;
     bool is_application() const {

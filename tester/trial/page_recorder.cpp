@@ -42,9 +42,8 @@ std::shared_ptr<const std::vector<model::Table>> PageRecorder::keep(
     // Searching for the keys of hundreds of messages would take longer than the step itself.
     const auto last_key = keys.begin() + std::min<std::ptrdiff_t>(std::ssize(keys), 10);
     const auto has_key = [&](const std::string& text) {
-        return std::any_of(keys.begin(), last_key, [&](const std::string& key) {
-            return text.find(key) != std::string::npos;
-        });
+        return std::any_of(keys.begin(), last_key,
+                           [&](const std::string& key) { return text.contains(key); });
     };
     const auto row_has_key = [&](const Cells& row) { return std::ranges::any_of(row, has_key); };
     // The hashes of a library's old jobs must not crowd out its queues.

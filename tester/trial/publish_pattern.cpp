@@ -16,7 +16,7 @@ std::vector<std::string_view> published_words(std::string_view text) {
     const bool is_text = !is_binary(text);
     const std::size_t shortest = is_text ? 1 : 6;
     const auto is_inside = [&](char c) {
-        return is_text ? std::string_view(" \t\r\n\"'\\,[]{}()=&").find(c) == std::string_view::npos
+        return is_text ? !std::string_view(" \t\r\n\"'\\,[]{}()=&").contains(c)
                        : std::islower(static_cast<unsigned char>(c)) != 0;
     };
     std::vector<std::string_view> words;

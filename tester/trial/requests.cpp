@@ -374,7 +374,7 @@ void Requests::count_skipped(ConnectionId id, Worker& worker) {
     if (is_work || repeats == 1) worker.heard = trial_.now();
     if (!is_work) worker.repeats = std::max(worker.repeats, repeats);
     // A pool checks its connections with statements that name no table.
-    const bool names_place = request.name.find(' ') != std::string::npos;
+    const bool names_place = request.name.contains(' ');
     if (!is_work && repeats > 3) {
         worker.account.add_poll();
         trial_.seen.polls_database |= !connection.server->has_own_clock() &&
@@ -494,7 +494,7 @@ std::uint32_t Requests::max_occurrences(const Exchange& exchange) const {
 }
 
 std::string Requests::name_of(const Exchange& exchange, const model::Request& request) {
-    const bool names_no_place = request.name.find(' ') == std::string::npos;
+    const bool names_no_place = !request.name.contains(' ');
     if (exchange.is_inferred || (trial_.setup.is_application() && names_no_place))
         return inferred_name(request);
     const bool has_path = path_start(request.name) != std::string::npos;

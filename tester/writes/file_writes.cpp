@@ -17,8 +17,7 @@ bool is_interpreter_cache(const std::string& path) {
     constexpr std::array folders = {
         "/__pycache__/", "/node_modules/.cache/", "/node-compile-cache/", "/v8-compile-cache",
         "/hsperfdata_",  "/cache/bootsnap",       "/.cache/go-build/"};
-    return std::ranges::any_of(
-        folders, [&](const char* folder) { return path.find(folder) != std::string::npos; });
+    return std::ranges::any_of(folders, [&](const char* folder) { return path.contains(folder); });
 }
 
 std::string path_for_user(const std::string& path) {
@@ -65,7 +64,7 @@ std::map<std::string, bool> files_changed_since(const PrivateFiles& files,
 
 std::vector<std::string> lines_of_file(const std::optional<std::string>& bytes) {
     if (!bytes) return {};
-    if (bytes->find('\0') != std::string::npos) return {digest_of_bytes(*bytes)};
+    if (bytes->contains('\0')) return {digest_of_bytes(*bytes)};
     std::vector<std::string> lines;
     for (std::size_t at = 0, end = 0; at < bytes->size(); at = end + 1) {
         end = std::min(bytes->find('\n', at), bytes->size());

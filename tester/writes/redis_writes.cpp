@@ -81,7 +81,7 @@ void RedisWrites::executed(const std::vector<model::redis::wire::ExecutedCommand
                 if (!known_.contains(key)) continue;
                 if (command == "HGET" || command == "HMGET")
                     uses_[key].read_fields.insert(words.begin() + 2, words.end());
-                else if (command.find("GET") != std::string::npos)
+                else if (command.contains("GET"))
                     uses_[key].is_read = true;
             } else if (changed_data) {
                 written_.insert(key);

@@ -28,7 +28,7 @@ bool is_id_in_path(const std::string& segment, std::string_view path_before) {
     const std::size_t stem = segment.find_last_not_of("0123456789") + 1;
     if (stem == segment.size()) return false;
     if (stem > 0) return segment[stem - 1] == '-' || segment[stem - 1] == '_';
-    return path_before.find('/') != std::string_view::npos && !path_before.ends_with("/api");
+    return path_before.contains('/') && !path_before.ends_with("/api");
 }
 
 /// `POST /users/42/mail` is a row of `POST /users/{id}/mail` with 42 in `path.1`.
@@ -68,9 +68,8 @@ Write write_of_message(std::string_view broker, const model::OutgoingMessage& me
 }  // namespace
 
 bool takes_from_queue(const model::Request& request) {
-    return std::ranges::any_of(std::array{"POP", "LMOVE", "XREAD"}, [&](const char* part) {
-        return request.name.find(part) != std::string::npos;
-    });
+    return std::ranges::any_of(std::array{"POP", "LMOVE", "XREAD"},
+                               [&](const char* part) { return request.name.contains(part); });
 }
 
 std::set<std::string> ids_delivered_by(model::Server& broker, const model::Request& request,

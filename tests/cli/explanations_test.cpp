@@ -41,9 +41,8 @@ Lines chain_of(std::vector<std::string> arguments) {
 void expect_in_order(const Lines& lines, const Lines& texts) {
     auto next = lines.begin();
     for (const std::string& text : texts) {
-        next = std::find_if(next, lines.end(), [&](const std::string& line) {
-            return line.find(text) != std::string::npos;
-        });
+        next = std::find_if(next, lines.end(),
+                            [&](const std::string& line) { return line.contains(text); });
         ASSERT_NE(next, lines.end()) << text << "\n" << testing::PrintToString(lines);
         ++next;
     }

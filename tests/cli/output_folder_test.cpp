@@ -193,7 +193,8 @@ TEST_F(OutputFolders, KeepTheFilesOfOtherTools) {
              {report, "sequence.mmd", "sequenceDiagram\n    A->>B: hello\n"},
              {report, "case.json", "{}"},
              {"course", "index.html", "<!doctype html>\n<title>My class</title>\n"}}) {
-        SCOPED_TRACE(line + " " + name);
+        SCOPED_TRACE(line);
+        SCOPED_TRACE(name);
         remove_all(path("found"));
         write("found/" + name, content);
         EXPECT_EQ(command(line + " --out found").exit_code, 64);
@@ -219,8 +220,8 @@ TEST_F(OutputFolders, HaveOnlyFilesThatAreRecognisedAsOurs) {
              "explore stories --only crash --out all/suite",
              "sweep tiny --vary worker.batch=1,2 --seeds 1 --out all/sweep",
              "explain all/run/ack-after-work/1/case.json --no-hints --out all/small.case",
-             "report tiny --out all/report --format "
-             "html,json,mermaid,perfetto,shiviz,csv,ascii,junit,summary,annotations",
+             ("report tiny --out all/report --format "
+              "html,json,mermaid,perfetto,shiviz,csv,ascii,junit,summary,annotations"),
              "run bad.json --out all/unfinished"}) {
         const std::size_t before = files().size();
         command(line);

@@ -65,7 +65,9 @@ json document_of(const std::string& text) {
 /// A writer has one spelling for each value: `1m` for `60s`, and a setting as a text. It leaves out
 /// a flag that is off.
 bool means_the_same(const json& stored, const json& written) {
-    const auto text = [](const json& each) { return each.is_string() ? each.get<std::string>() : each.dump(); };
+    const auto text = [](const json& each) {
+        return each.is_string() ? each.get<std::string>() : each.dump();
+    };
     const auto duration = scenarios::json::parse_duration(text(stored));
     return text(stored) == text(written) || (stored == false && written.is_null()) ||
            (duration && duration == scenarios::json::parse_duration(text(written)));
@@ -79,7 +81,8 @@ std::set<std::string> losses(const json& stored, const json& written,
     const json after = written.flatten();
     const json before = stored.flatten();
     for (const auto& [path, value] : before.items())
-        if (!value.is_null() && !means_the_same(value, after.value(path, after.value(path + "/kind", json()))) &&
+        if (!value.is_null() &&
+            !means_the_same(value, after.value(path, after.value(path + "/kind", json()))) &&
             !migrated.contains(path.substr(path.rfind('/') + 1)))
             lost.insert(path + ": " + value.dump() + " is now " + after.value(path, json()).dump());
     return lost;
@@ -94,7 +97,8 @@ json document_of_lines(const std::string& text) {
 TEST(ReleasedFiles, WorkerFilesOpenWhole) {
     for (const fs::path& file : files_in("workers/files", ".json")) {
         // One name stands for two kinds of fault.
-        const json stored = document_of(tester::replaced(text_of(file), R"("outage")", R"("short outage", "long outage")"));
+        const json stored = document_of(
+            tester::replaced(text_of(file), R"("outage")", R"("short outage", "long outage")"));
         const tester::Options options = tester::read_worker_file(text_of(file), file);
         // A default is not written.
         json written = json::object();

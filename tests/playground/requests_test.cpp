@@ -68,9 +68,7 @@ TEST(Playground, CrashesAtTheChosenOneOfTwoEqualSteps) {
         const Json replayed = ask(trial);
         EXPECT_EQ(replayed["places"],
                   Json::array({{{"line", line}, {"side", "before"}, {"label", "crash"}}}));
-        EXPECT_EQ(replayed["broken"].dump().find("crashes before 'work'") != std::string::npos,
-                  is_lost)
-            << replayed;
+        EXPECT_EQ(replayed["broken"].dump().contains("crashes before 'work'"), is_lost) << replayed;
     }
     EXPECT_THAT(
         ask({{"do", "crash"}, {"text", text}, {"line", "handlers.api.steps.1.if_exists.0"}}).dump(),

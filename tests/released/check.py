@@ -6,7 +6,7 @@
 This folder has files of each released version of each stored format, and the programs of the last release's
 manual. What is in it never changes. tests/cli/released_files_test.cpp checks that the files open whole.
 
-    payments/       a project with a system of its own; built and run against the redeliver that --prefix names
+    payments/       a project with a system of its own; built and run against the redeliver in --prefix
     systems/        the same, with a system on each simulated broker, and a broker that is written with part.h
     helpers/        programs that use the Python and npm packages; they run with the sources in packaging/
     workers/        workers and applications, with their worker files, cases, --accept and --answers files

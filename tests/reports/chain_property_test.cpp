@@ -51,7 +51,7 @@ void check_columns(const TrialResult& result, Tally& tally) {
         EXPECT_TRUE(breaks(result, against_repeats));
     }
     for (const auto& [name, verdict] : result.verdicts)
-        if (!is_chat && verdict.evidence.find(" and has no ") != std::string::npos) {
+        if (!is_chat && verdict.evidence.contains(" and has no ")) {
             EXPECT_GT(result.outcomes.lost, 0u) << name;
         }
 }
@@ -63,7 +63,7 @@ bool is_effect_for(std::string_view promise, const Line& line) {
     if (promise == "work_is_executed_once") return line.what == "work starts";
     if (promise == "one_run_per_intention") return line.detail.starts_with("row stored");
     for (const std::string place : {"card", "receipts", "orders"})
-        if (promise.find(place) != std::string_view::npos &&
+        if (promise.contains(place) &&
             (line.what.ends_with("row in " + place) || line.what == "call to " + place))
             return true;
     return false;

@@ -37,7 +37,7 @@ struct Scripted : System {
 
     Scripted(const Script& script, DatabaseOptions options)
         : database(*this, marks_table, options) {
-        workload("order-", "sender", [this, script, has_run = false]() mutable {
+        workload("order-", "sender", [this, script, has_run = false] mutable {
             while (next_arrival())
                 if (!std::exchange(has_run, true)) script(database);
         });

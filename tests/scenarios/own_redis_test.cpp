@@ -24,7 +24,7 @@ struct Caller : System {
     Redis redis;
 
     Caller(const Calls& calls, Redis::Commands commands) : redis(*this, commands) {
-        workload("order-", "sender", [this, calls, has_run = false]() mutable {
+        workload("order-", "sender", [this, calls, has_run = false] mutable {
             RedisClient client = redis.client();
             while (next_arrival())
                 if (!std::exchange(has_run, true)) calls(client);

@@ -120,7 +120,7 @@ TEST(SharedEvidence, LetsASecondJobWaitForTheBaselinesOfAnOrder) {
 
 TEST(SharedEvidence, LetsAnotherJobRunAnOrderThatHasFailed) {
     SharedEvidence evidence(recorded::setup_of());
-    const auto fail = []() -> std::vector<Observation> { throw NotTestable("api has exited"); };
+    const auto fail = [] -> std::vector<Observation> { throw NotTestable("api has exited"); };
     const auto wait = [] { throw std::logic_error("no job runs this order"); };
     EXPECT_THROW(evidence.add_order_once(twice, {}, fail, wait), NotTestable);
     evidence.add_order_once(

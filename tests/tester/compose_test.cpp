@@ -59,7 +59,7 @@ protected:
     /// The text with the saved values in place of the references that are whole words.
     std::string filled(std::string command) const {
         for (const auto& [name, value] : saved())
-            command = replaced(command, "\"${" + name + "}\"", Text(value).word());
+            command = replaced(command, fmt::format(R"("${{{}}}")", name), Text(value).word());
         return command;
     }
 
@@ -466,8 +466,7 @@ TEST_F(Compose, KeepsACommandWhoseReloaderItCannotTurnOff) {
     for (const auto& [written, is_asked] : asks) {
         const auto setup = draft("services:\n  a:\n    image: python\n    command: " + written);
         EXPECT_THAT(setup.services, ElementsAre(EndsWith("PORT " + written)));
-        EXPECT_EQ(comments().find("Turn off its reloader") != std::string::npos, is_asked)
-            << written;
+        EXPECT_EQ(comments().contains("Turn off its reloader"), is_asked) << written;
         EXPECT_THAT(comments(), Not(HasSubstr("is turned off here"))) << written;
     }
 }

@@ -136,7 +136,7 @@ const std::vector<Row> rows = {
      [](Scene& s) {
          s.resting_application().trial.next_request = 30s;
          s.trial.memory.stretch->situation = "the next request";
-         s.trial.faults.pause.emplace();
+         s.trial.faults.pause = ActiveFaults::Pause{};
      },
      "send request"},
     {"ends slow work after half the horizon and five minutes",
@@ -154,14 +154,17 @@ const std::vector<Row> rows = {
      "end outage"},
     {"ends it at the horizon",
      [](Scene& s) {
-         s.application().outage(timing::far_future).skipped(2h).trial.faults.open_end.emplace();
+         s.application().outage(timing::far_future).skipped(2h).trial.faults.open_end =
+             ActiveFaults::OpenEnd{};
      },
      "end outage"},
     {"resumes a short pause that nobody has used",
      [](Scene& s) { s.application().skipped(12s).trial.faults.pause = {.is_short = true}; },
      "resume"},
     {"gives a standby a quarter of the horizon to take over",
-     [](Scene& s) { s.application().skipped(30min).trial.faults.idle_wait.emplace(); },
+     [](Scene& s) {
+         s.application().skipped(30min).trial.faults.idle_wait = ActiveFaults::IdleWait{};
+     },
      "continue idle break"},
 
     // Jumps that disturb nothing.

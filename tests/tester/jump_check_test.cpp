@@ -32,8 +32,7 @@ TEST(JumpCheck, ChoosesTheLongestJumpsThatProvokeNothing) {
         EXPECT_EQ(watch(check, row.harmful), row.watches);
         EXPECT_TRUE(check.is_done());
         EXPECT_EQ(check.limit(), row.limit);
-        EXPECT_EQ(check.note().find("a process of web exits") != std::string::npos,
-                  row.limit.has_value());
+        EXPECT_EQ(check.note().contains("a process of web exits"), row.limit.has_value());
     }
 }
 

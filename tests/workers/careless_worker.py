@@ -1,7 +1,7 @@
 """A worker that first uses whatever its shell names: careless_worker.py PROGRAM ARGUMENT...
 
-It sends to each address that a broker's variable or PAYMENTS_URL holds. With FILES, it also overwrites a file and
-empties the table `stock`. It ignores all errors, and then runs the other worker.
+It sends to each address that a broker's variable or PAYMENTS_URL holds. With FILES, it also overwrites
+a file and empties the table `stock`. It ignores all errors, and then runs the other worker.
 """
 
 import contextlib
@@ -20,7 +20,10 @@ for name in NAMES:
     address = urllib.parse.urlparse(value if "//" in value else "//" + value)
     # redeliver's own servers would take a stray connection for a client.
     if address.port == int(os.environ["CARELESS_PORT"]):
-        with contextlib.suppress(OSError), socket.create_connection((address.hostname, address.port)) as server:
+        with (
+            contextlib.suppress(OSError),
+            socket.create_connection((address.hostname, address.port)) as server,
+        ):
             server.sendall(name.encode())
 if os.environ.get("FILES"):
     Path("last-order.txt").write_text("overwritten")

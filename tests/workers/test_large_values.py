@@ -9,7 +9,9 @@ from test_verdicts import InAFolder, stream_worker
 class InTwoGigabytes(InAFolder):
     def run_limited(self, *arguments):
         command = ("prlimit", f"--as={2_000_000 * 1024}", os.environ["REDELIVER"], "test", "--jobs", "1")
-        return subprocess.run([*command, *arguments], cwd=self.folder, capture_output=True, text=True, check=False)
+        return subprocess.run(
+            [*command, *arguments], cwd=self.folder, capture_output=True, text=True, check=False
+        )
 
     def test_five_mebibytes_for_each_message_pass(self):
         done = self.run_limited(*stream_worker("stores_a_document", "5"))

@@ -80,7 +80,9 @@ class Essentials(WithNetwork):
         with socket.create_server(path, family=socket.AF_UNIX):
             self.addCleanup(Path(path).unlink)
             connect = f"import socket; socket.socket(socket.AF_UNIX).connect('{path}')"
-            self.gives(64, [f"may not connect to the real socket {path}"], "--", sys.executable, "-c", connect)
+            self.gives(
+                64, [f"may not connect to the real socket {path}"], "--", sys.executable, "-c", connect
+            )
 
     def test_services_on_the_same_port(self):
         def on_port_80(name):

@@ -1,6 +1,5 @@
 """Retries, overlapping requests, second replicas and jobs that keep failing. verdicts.sh runs this."""
 
-import json
 import shlex
 import sys
 

@@ -1,6 +1,5 @@
 """Recurring work, backlogs and swapped events with real libraries. test_causes.py has small forms of each."""
 
-import json
 import os
 import shutil
 import sys

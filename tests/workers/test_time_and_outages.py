@@ -136,7 +136,15 @@ class FilesOfAnyAge(WithOneMessage):
 
     WORKER = ("--", sys.executable, HERE / "stream_habits.py", "{name}", "charges_by_entry")
     # To be quick, leave out most kinds. Unlike --only, this names none that an older file lacked.
-    OTHERS = ("killed-before", "killed-after", "request-lost", "answer-lost", "paused", "terminated", "outage")
+    OTHERS = (
+        "killed-before",
+        "killed-after",
+        "request-lost",
+        "answer-lost",
+        "paused",
+        "terminated",
+        "outage",
+    )
     QUICK = ("--first", *(word for kind in (*OTHERS, "slow") for word in ("--without", kind)))
 
     def test_worker_file(self):
@@ -151,7 +159,9 @@ class FilesOfAnyAge(WithOneMessage):
         for text in ("", *(f"version {each}\n" for each in (1, 2, 5, 7, 10, 11, 12))):
             with self.subTest(text):
                 (self.folder / "known.txt").write_text(text)
-                self.gives(1, ["TWICE", "published twice"], "--accept", "known.txt", *self.QUICK, *self.WORKER)
+                self.gives(
+                    1, ["TWICE", "published twice"], "--accept", "known.txt", *self.QUICK, *self.WORKER
+                )
 
 
 if __name__ == "__main__":

@@ -4,7 +4,6 @@ It needs REDELIVER, and PG with the tables paid, paid_once and paid_uuid. The cl
 ARQ_BIN, because arq wants an older redis-py. REDELIVER_OPTIONS adds options to every run.
 """
 
-import json
 import os
 import shutil
 import signal

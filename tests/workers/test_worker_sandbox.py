@@ -8,10 +8,20 @@ import sys
 from originals import Postgres, WithOriginals
 from test_verdicts import HERE, KILLED_BEFORE, ONE, stream_worker
 
-BROKER_NAMES = (
-    "REDIS_URL AMQP_URL RABBITMQ_URL CELERY_BROKER_URL KAFKA_BOOTSTRAP_SERVERS KAFKA_BROKERS SCHEMA_REGISTRY_URL "
-    "SPRING_KAFKA_BOOTSTRAP_SERVERS AWS_ENDPOINT_URL AWS_ENDPOINT_URL_SQS QUEUE_URL SQS_QUEUE_URL"
-).split()
+BROKER_NAMES = [
+    "REDIS_URL",
+    "AMQP_URL",
+    "RABBITMQ_URL",
+    "CELERY_BROKER_URL",
+    "KAFKA_BOOTSTRAP_SERVERS",
+    "KAFKA_BROKERS",
+    "SCHEMA_REGISTRY_URL",
+    "SPRING_KAFKA_BOOTSTRAP_SERVERS",
+    "AWS_ENDPOINT_URL",
+    "AWS_ENDPOINT_URL_SQS",
+    "QUEUE_URL",
+    "SQS_QUEUE_URL",
+]
 DONE = ("--effects", "ls done")
 # The options that each broker needs, and a right worker for it.
 WORKERS = {

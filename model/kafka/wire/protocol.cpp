@@ -18,16 +18,15 @@ using std::chrono::milliseconds;
 bool is_for_retries_or_failures(std::string topic) {
     topic = sim::lower_case(topic);
     for (const char* const word : {"retry", "dlq", "dlt", "dead"})
-        if (topic.find(word) != std::string::npos) return true;
+        if (topic.contains(word)) return true;
     return false;
 }
 
 /// Whether the name looks like a topic that Kafka Streams, Faust or Quix Streams creates for its
 /// own state.
 bool is_named_like_internal(const std::string& topic) {
-    return topic.find("changelog") != std::string::npos ||
-           topic.find("repartition") != std::string::npos ||
-           topic.find("__assignor") != std::string::npos;
+    return topic.contains("changelog") || topic.contains("repartition") ||
+           topic.contains("__assignor");
 }
 
 }  // namespace

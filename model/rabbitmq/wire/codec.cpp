@@ -12,7 +12,7 @@ constexpr int max_depth = 32;
 
 /// Returns the size in bytes of a field of this type, or nullopt if the type has a length prefix.
 std::optional<std::size_t> width_of(char type) {
-    const auto is_any = [&](std::string_view types) { return types.find(type) != types.npos; };
+    const auto is_any = [&](std::string_view types) { return types.contains(type); };
     if (is_any("SxAF")) return {};
     if (is_any("V")) return 0;
     if (is_any("tbB")) return 1;
@@ -34,7 +34,7 @@ void write_value(Writer& out, const Field& field) {
 }  // namespace
 
 std::optional<std::int64_t> Field::integer() const {
-    if (std::string_view("bBsuIilL").find(type) == std::string_view::npos) return {};
+    if (!std::string_view("bBsuIilL").contains(type)) return {};
     const std::uint64_t raw = Reader(bytes).number(bytes.size());
     if (type == 'B' || type == 'u' || type == 'i') return static_cast<std::int64_t>(raw);
     const std::size_t unused_bits = 64 - 8 * bytes.size();

@@ -52,7 +52,7 @@ Json parse_file(const std::string& text) {
         return Json::parse(in);
     } catch (const Json::exception& error) {
         const std::streamoff read = in.rdbuf()->pubseekoff(0, std::ios::cur, std::ios::in);
-        const char line_end = text.find('\n') == std::string::npos ? '\r' : '\n';
+        const char line_end = text.contains('\n') ? '\n' : '\r';
         const auto line =
             1 + std::count(text.begin(), text.begin() + std::max<std::streamoff>(read - 1, 0),
                            line_end);

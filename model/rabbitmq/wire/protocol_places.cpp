@@ -12,7 +12,7 @@ namespace {
 bool is_for_retries_or_failures(std::string queue) {
     queue = sim::lower_case(queue);
     for (const char* const word : {"retry", "dlq", "dlt", "dead"})
-        if (queue.find(word) != std::string::npos) return true;
+        if (queue.contains(word)) return true;
     return false;
 }
 

@@ -41,9 +41,8 @@ bool needs_memory(std::string_view command) {
 
 bool names_field_expiry(std::string_view text) {
     const std::string upper = sim::upper_case(text);
-    return std::ranges::any_of(
-        std::array{"HEXPIRE", "HPEXPIRE", "HSETEX", "HGETEX"},
-        [&](const char* command) { return upper.find(command) != std::string::npos; });
+    return std::ranges::any_of(std::array{"HEXPIRE", "HPEXPIRE", "HSETEX", "HGETEX"},
+                               [&](const char* command) { return upper.contains(command); });
 }
 
 void append(std::vector<std::string>& all, const std::vector<std::string>& more) {

@@ -61,7 +61,7 @@ std::vector<std::string> title_of(std::string_view source) {
     if (start == std::string_view::npos || !source.substr(start).starts_with("--")) return {};
     const std::string head = sim::upper_case(source.substr(0, 600));
     for (const char* const legal : {"COPYRIGHT", "LICENSE", "LICENCE"})
-        if (head.find(legal) != std::string::npos) return {};
+        if (head.contains(legal)) return {};
     const std::string_view text = source.substr(
         static_cast<std::size_t>(std::ranges::find_if(source, is_letter) - source.begin()));
     const std::string_view line = text.substr(0, text.find('\n'));
@@ -122,8 +122,7 @@ std::string script_name(std::string_view source, const Words& call) {
             !word.empty() && word.size() < 24 &&
             std::ranges::all_of(word, [](char c) { return is_letter(c) || c == '_'; });
         for (const char quote : {'"', '\''})
-            if (is_name &&
-                source.find(fmt::format("== {0}{1}{0}", quote, word)) != std::string::npos)
+            if (is_name && source.contains(fmt::format("== {0}{1}{0}", quote, word)))
                 return "EVAL " + word;
     }
     return "EVAL" + in_brackets(main_commands(commands_called_by(source)));

@@ -34,8 +34,7 @@ void check_characters(const std::string& text, const char* name) {
     const auto is_control = [](unsigned char c) {
         return c < ' ' && c != '\t' && c != '\n' && c != '\r';
     };
-    if (std::ranges::any_of(text, is_control) || text.find("\uFFFE") != std::string::npos ||
-        text.find("\uFFFF") != std::string::npos)
+    if (std::ranges::any_of(text, is_control) || text.contains("\uFFFE") || text.contains("\uFFFF"))
         throw ApiError("InvalidMessageContents",
                        fmt::format("{} has a character that SQS does not allow.", name));
 }
@@ -43,8 +42,7 @@ void check_characters(const std::string& text, const char* name) {
 bool is_attribute_name(std::string name) {
     name = sim::lower_case(name);
     return is_name(name, 256, "-_.") && !name.starts_with('.') && !name.ends_with('.') &&
-           name.find("..") == std::string::npos && !name.starts_with("aws.") &&
-           !name.starts_with("amazon.");
+           !name.contains("..") && !name.starts_with("aws.") && !name.starts_with("amazon.");
 }
 
 bool is_decimal_number(std::string_view text) {
@@ -98,8 +96,7 @@ std::string ApiError::code() const {
     const std::string name = type;
     if (name == "QueueNameExists") return "QueueAlreadyExists";
     if (name == "QueueDoesNotExist") return "AWS.SimpleQueueService.NonExistentQueue";
-    const bool has_prefix =
-        name.find("Batch") != std::string::npos || name == "UnsupportedOperation";
+    const bool has_prefix = name.contains("Batch") || name == "UnsupportedOperation";
     return has_prefix ? "AWS.SimpleQueueService." + name : name;
 }
 
@@ -195,8 +192,7 @@ std::int64_t size_of(const Message& message) {
 
 bool is_name(std::string_view text, std::size_t longest, std::string_view others) {
     return !text.empty() && text.size() <= longest && std::ranges::all_of(text, [&](char c) {
-        return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-               others.find(c) != std::string_view::npos;
+        return std::isalnum(static_cast<unsigned char>(c)) != 0 || others.contains(c);
     });
 }
 

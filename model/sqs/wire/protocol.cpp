@@ -53,7 +53,7 @@ std::string signed_service(const http::Request& request) {
 bool is_for_failures(std::string queue) {
     queue = sim::lower_case(queue);
     for (const char* const word : {"retry", "dlq", "dlt", "dead"})
-        if (queue.find(word) != std::string::npos) return true;
+        if (queue.contains(word)) return true;
     return false;
 }
 
@@ -353,8 +353,7 @@ private:
                 fmt::format("redeliver serves only SQS, and not the AWS service {}: give "
                             "that service an endpoint of its own.",
                             quote(service)));
-        if (http.body.find("Action=") == std::string::npos &&
-            http.target.find("Action=") == std::string::npos)
+        if (!http.body.contains("Action=") && !http.target.contains("Action="))
             throw ApiError("MissingAction",
                            "An SQS request needs the header X-Amz-Target: AmazonSQS.ACTION.");
         const std::string problem =

@@ -67,8 +67,8 @@ void list_refused(FlowSurvey& survey) {
 
 /// A queue for replies has another random name at each start.
 bool is_named_in(const std::string& requests, const std::string& queue) {
-    if (ids_in(queue).empty()) return requests.find(" " + queue + " ") != std::string::npos;
-    return masked(requests).find(" " + masked(queue) + " ") != std::string::npos;
+    if (ids_in(queue).empty()) return requests.contains(" " + queue + " ");
+    return masked(requests).contains(" " + masked(queue) + " ");
 }
 
 std::set<std::string> tables_updated_in(const Reference& reference) {

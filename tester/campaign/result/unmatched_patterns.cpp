@@ -37,7 +37,7 @@ std::set<std::string> unmatched_patterns(const Setup& setup, const Evidence& evi
     for (const std::string& pattern : setup.ignored) {
         const auto is_file = [&](const auto& path) { return matches_file(pattern, path); };
         const auto is_place = [&](const auto& name) { return is_ignored({pattern}, name); };
-        const bool may_be_operation = setup.has_flows() && pattern.find('/') != std::string::npos;
+        const bool may_be_operation = setup.has_flows() && pattern.contains('/');
         if (!may_be_operation && !detail_of(pattern) && std::ranges::none_of(names, is_place) &&
             std::ranges::none_of(evidence.facts.changed_files, is_file))
             unmatched.insert(fmt::format("'{}'", pattern));

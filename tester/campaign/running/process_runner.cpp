@@ -400,6 +400,7 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
             parts.prepared_calls = evaluator_->prepared_calls();
             Trial trial(parts, exact, messages);
             if (matches_batches) trial.match_batches();
+            // NOLINTNEXTLINE(misc-const-correctness): the return moves it.
             Record result = trial.run();
             if (exact.fault) last_fault_ = trial_name(exact);
             if (!gate_.violation().empty())

@@ -36,9 +36,7 @@ void ProcessRunner::start_and_check_clock() {
         }
         // Programs that are built with a sanitizer refuse to run behind a preloaded library.
         const auto& log = error.log();
-        const auto mentions = [&](const char* word) {
-            return log && log->text().find(word) != std::string::npos;
-        };
+        const auto mentions = [&](const char* word) { return log && log->text().contains(word); };
         if (!pool_.has_clock() || (!mentions("LD_PRELOAD") && !mentions("Error relocating"))) throw;
         pool_.use_real_time("the worker does not start with the preloaded clock");
         return prepare({Processes::fresh, start_reason::failed});
@@ -114,9 +112,7 @@ bool ProcessRunner::flush_stale_connections() {
 /// Another service may have the same port, which redeliver had opened on its localhost.
 bool ProcessRunner::frees_port_for(const EndedWorker& ended) {
     const std::string output = ended.log ? ended.log->text() : "";
-    if (output.find("already in use") == std::string::npos &&
-        output.find("EADDRINUSE") == std::string::npos)
-        return false;
+    if (!output.contains("already in use") && !output.contains("EADDRINUSE")) return false;
     return network_.let_bind_first(ended.name.substr(0, ended.name.rfind('-')));
 }
 
