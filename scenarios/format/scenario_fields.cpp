@@ -181,8 +181,8 @@ void system_fields(Fields& in, Scenario& scenario) {
                                   "the program that wrote the file knows it",
                                   printable(name, 60)));
         // Every pipeline has its own SystemKind, but all share one name. So keep the current kind
-        // if the name has not changed.
-        if (name != system_of(scenario).name())
+        // if the name has not changed. Without a kind, a user's `chat` wins over the built-in one.
+        if (scenario.kind == nullptr || name != system_of(scenario).name())
             scenario.kind = found == built_in_systems().front() ? nullptr : found;
     }
     system_of(scenario).fields(in, scenario);

@@ -124,7 +124,7 @@ private:
         if (select == nullptr || !result.ok()) return answer;
         if (query.counts) {
             answer.columns = {"count"};
-            answer.rows = {{SqlValue(result.rows.size())}};
+            if (select->limit != 0) answer.rows = {{SqlValue(result.rows.size())}};
             return answer;
         }
         const database::Table& table = tables().schema.tables[index(select->table)];

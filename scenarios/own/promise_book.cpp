@@ -346,13 +346,12 @@ std::vector<scenarios::PromiseVerdict> PromiseBook::conclude(bool was_cut_off, b
 properties::Outcomes PromiseBook::outcomes(std::uint64_t sent) const {
     properties::Outcomes outcomes;
     outcomes.messages = sent;
-    const EffectCount* awaited = nullptr;
+    std::vector<const EffectCount*> awaited;
     std::set<sim::Subject> twice;
     for (const Entry& entry : entries_) {
         if (entry.count == nullptr) continue;
-        if (awaited == nullptr && entry.count->wants() != EffectCount::Wants::at_most_one)
-            awaited = entry.count;
-        if (entry.count->wants() == EffectCount::Wants::at_least_one && entry.count != awaited)
+        if (entry.count->wants() != EffectCount::Wants::at_most_one) awaited.push_back(entry.count);
+        if (entry.count->wants() == EffectCount::Wants::at_least_one && awaited.size() > 1)
             continue;
         entry.count->effects().for_each(
             [&](sim::Subject message, const EffectCount::Effects& each) {
@@ -370,19 +369,22 @@ properties::Outcomes PromiseBook::outcomes(std::uint64_t sent) const {
         });
     }
     outcomes.answered_twice = twice.size();
-    if (awaited == nullptr && completions.empty()) {
+    if (awaited.empty() && completions.empty()) {
         outcomes.unawaited = sent;
         return outcomes;
     }
     for (const sim::Subject message : inputs_.planned) {
         const properties::Inputs::Message input = inputs_.messages.get(message);
-        if (awaited != nullptr) {
-            if (const auto effects = awaited->effects().get(message); effects.count > 0) {
+        if (!awaited.empty()) {
+            const auto lacks_effect = [&](const EffectCount* count) {
+                return count->effects().get(message).count == 0;
+            };
+            if (std::ranges::any_of(awaited, lacks_effect)) ++outcomes.lost;
+            // The first promise says how long a message has waited.
+            if (const auto effects = awaited.front()->effects().get(message); effects.count > 0)
                 outcomes.waits.add(effects.first_at - input.sent_at);
-            } else {
-                ++outcomes.lost;
+            else
                 outcomes.waits.add_unanswered();
-            }
             continue;
         }
         // A dead-lettered message counts as neither lost nor answered. Poison messages without an

@@ -326,6 +326,13 @@ private:
         std::swap(selected, words_);
 
         select.where = read_where();
+        if (query.counts) {
+            // LIMIT applies to the one row of the result. PostgreSQL refuses to order that row by a
+            // column, or to lock it.
+            if (words_.skip("limit") && read_number() <= 0) select.limit = 0;
+            if (words_.is_next("order") || words_.is_next("for"))
+                words_.refuse("LIMIT or the end after count(*)");
+        }
         if (words_.skip({"order", "by"})) {
             do {
                 select.order.push_back({.column = read_column()});
@@ -335,7 +342,7 @@ private:
                     words_.skip("asc");
             } while (words_.skip(","));
         }
-        if (words_.skip("limit"))
+        if (!query.counts && words_.skip("limit"))
             select.limit = static_cast<std::size_t>(std::max<std::int64_t>(0, read_number()));
         if (words_.skip({"for", "update"})) {
             using Lock = database::Select::Lock;

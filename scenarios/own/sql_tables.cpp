@@ -93,7 +93,9 @@ private:
         std::optional<std::int64_t> most = type->most;
         if (words_.skip("(")) {
             const database::Column letters{.name = "a length", .type = database::Type::integer};
-            most = fitting(words_.take().text, letters).integer();
+            const std::int64_t size = fitting(words_.take().text, letters).integer();
+            // For a time, this is the number of digits after the second, and no limit.
+            if (!type->is_instant) most = size;
             words_.expect(")");
         }
         words_.skip({"with", "time", "zone"});

@@ -117,9 +117,10 @@ std::optional<sim::Duration> zone(Scanner& scanner) {
     if (scanner.take('Z') || scanner.is_at_end()) return 0s;
     const bool is_east = scanner.take('+');
     if (!is_east && !scanner.take('-')) return {};
-    const auto hours = scanner.number(2, 4);
+    if (const auto both = scanner.number(3, 4))
+        return (is_east ? 1 : -1) * (*both / 100 * 1h + *both % 100 * 1min);
+    const auto hours = scanner.number(2, 2);
     if (!hours) return {};
-    if (*hours > 99) return (is_east ? 1 : -1) * (*hours / 100 * 1h + *hours % 100 * 1min);
     const auto minutes = scanner.take(':') ? scanner.number(2, 2) : std::optional<std::int64_t>(0);
     if (!minutes) return {};
     return (is_east ? 1 : -1) * (*hours * 1h + *minutes * 1min);

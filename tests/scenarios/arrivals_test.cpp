@@ -242,6 +242,12 @@ TEST(ArrivalsTable, ReadsUtcAndShowsTheCellWithAnotherZone) {
                 HasSubstr("t.csv:2: found '2026-01-13 08:15:30 IST'"));
 }
 
+TEST(ArrivalsTable, ReadsAZoneOfLessThanAnHour) {
+    EXPECT_THAT(instants("at\n2026-01-05T12:00:00Z\n2026-01-05T12:30:10+0030\n"
+                         "2026-01-05T11:15:20-0045\n"),
+                ElementsAre(0s, 10s, 20s));
+}
+
 TEST(ArrivalsTable, ReadsTheDaysOfASpreadsheet) {
     const std::string table = "at\n46035.3440972222\n46035.3466435185\n";
     EXPECT_THAT(table_refusal(table), HasSubstr(R"(counts days, add "unit": "d")"));

@@ -89,6 +89,27 @@ void hold(Database& database, std::string_view id, std::string_view ending) {
     System::sleep_for(100ms);
 }
 
+TEST(OwnSql, CountsAllRowsWhateverTheLimit) {
+    const Ran ran = run([](Database& database) {
+        DatabaseClient client = database.client();
+        for (const char* const id : {"a", "b", "c"}) client.query(mark, {id});
+        EXPECT_EQ(client.query("SELECT count(*) FROM marks LIMIT 1")->at(0, "count").integer(), 3);
+        EXPECT_TRUE(client.query("SELECT count(*) FROM marks LIMIT 0")->rows.empty());
+    });
+    EXPECT_EQ(ran.thrown, "");
+    for (const std::string clause : {"FOR UPDATE", "ORDER BY id", "LIMIT 1 FOR UPDATE"})
+        EXPECT_THAT(run([&](Database& database) {
+                        database.client().query("SELECT count(*) FROM marks " + clause);
+                    }).thrown,
+                    HasSubstr("after count(*)"));
+}
+
+TEST(OwnSql, TakesThePrecisionOfATimeForNoLimit) {
+    const Tables tables = read_tables("CREATE TABLE stamps (at timestamp(3), code varchar(3))");
+    EXPECT_NO_THROW(read_query(tables, "INSERT INTO stamps VALUES (1767225600000000, 'abc')", {}));
+    EXPECT_THROW(read_query(tables, "INSERT INTO stamps VALUES (0, 'abcd')", {}), std::logic_error);
+}
+
 TEST(OwnBatch, WaitsForLocksInTheMiddleAndGoesOn) {
     const Ran ran = run([](Database& database) {
         hold(database, "b", "COMMIT");

@@ -265,6 +265,38 @@ struct Doubled : System {
     }
 };
 
+struct Parcel {
+    std::string order;
+};
+
+struct NeverShips : System {
+    NeverShips() {
+        message("o-1", [] {});
+        actor("worker", [this] { record(Charged{"o-1"}); });
+        exactly_once<Charged>();
+        exactly_once<Parcel>();
+    }
+};
+
+TEST(OwnSystem, CountsAMessageAsLostIfItLacksAnyEffect) {
+    const OwnKind kind("shop", [] { return std::make_unique<NeverShips>(); });
+    const Scenario scenario = kind.story().value();
+    const scenarios::Plan plan{.messages = kind.messages(scenario, 1), .faults = {}};
+    EXPECT_EQ(scenarios::TrialRunner().run(scenario, plan, 1, Level::ledger).outcomes.lost, 1U);
+}
+
+// In a child process, because no system can be removed again.
+TEST(OwnSystem, IsNotTakenForTheBuiltInOneOfItsName) {
+    const auto is_chosen = [] {
+        const OwnKind kind("chat", [] { return std::make_unique<NeverShips>(); });
+        scenarios::add_system(kind);
+        const std::string story =
+            R"({"name": "mine", "story": "Mine.", "system": {"kind": "chat"}})";
+        return &system_of(scenarios::read_scenario(story, "mine.json")) == &kind;
+    };
+    EXPECT_EXIT(std::_Exit(is_chosen() ? 0 : 1), testing::ExitedWithCode(0), "");
+}
+
 TEST(OwnSystem, CountsWhatIsDoneTwiceAndAddsUpWholeTrialsOnly) {
     const OwnKind kind("doubled", [] { return std::make_unique<Doubled>(); });
     const Scenario scenario = kind.story().value();
