@@ -190,7 +190,13 @@ std::vector<FoundSecret> secrets_in_command(std::string_view text) {
             add_random_segments(word.substr(equals + 1), variable_name(word.substr(0, equals)),
                                 found);
     // A placeholder makes another value in each trial, and the shell expands `$TOKEN` by itself.
-    std::erase_if(found, [](const FoundSecret& each) {
+    const std::vector<std::string_view> words = words_in(text, "_$");
+    std::erase_if(found, [&](const FoundSecret& each) {
+        // `$token` could also be a password in quotes, unless the command sets that variable.
+        if (const std::size_t sign = each.value.rfind('$');
+            sign != std::string_view::npos &&
+            std::ranges::contains(words, each.value.substr(sign + 1)))
+            return true;
         return std::ranges::any_of(std::array{"{key", "{n}", "{n:", "{k}", "{secret-", "$(", "${"},
                                    [&](const char* mark) { return each.value.contains(mark); });
     });

@@ -220,8 +220,8 @@ TEST_F(OutputFolders, HaveOnlyFilesThatAreRecognisedAsOurs) {
              "explore stories --only crash --out all/suite",
              "sweep tiny --vary worker.batch=1,2 --seeds 1 --out all/sweep",
              "explain all/run/ack-after-work/1/case.json --no-hints --out all/small.case",
-             ("report tiny --out all/report --format "
-              "html,json,mermaid,perfetto,shiviz,csv,ascii,junit,summary,annotations"),
+             "report tiny --out all/report --format html,json,mermaid,perfetto,shiviz,csv,ascii",
+             "report tiny --out all/ci --format junit,summary,annotations",
              "run bad.json --out all/unfinished"}) {
         const std::size_t before = files().size();
         command(line);

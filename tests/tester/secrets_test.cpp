@@ -56,6 +56,17 @@ TEST(Secrets, ARandomValueIsOneUnderAnyName) {
     }
 }
 
+TEST(Secrets, AVariableThatTheCommandSetsIsNone) {
+    const auto has_secret = [](const std::string& command) {
+        Secrets secrets;
+        secrets.add_command(command);
+        return !secrets.by_name().empty();
+    };
+    EXPECT_FALSE(
+        has_secret(R"(token=$(login) && curl -H "Authorization: Bearer $token" localhost)"));
+    EXPECT_TRUE(has_secret("curl -H 'Authorization: Bearer $ecret7x9k' localhost"));
+}
+
 TEST(Secrets, AreMaskedInEachEscapeAndEncoding) {
     Secrets secrets;
     secrets.add_variable("TOKEN", "p&q \"é/it's_end");

@@ -26,6 +26,7 @@ def post(path, body):
     headers = {"Authorization": "Bearer " + env["BEARER"], "X-Api-Key": FROM_SETTINGS}
     request = urllib.request.Request(env["REDELIVER_SERVICE_URL"] + path, json.dumps(body).encode(), headers)
     urllib.request.urlopen(request).read()
+    print("called with", FROM_SETTINGS, flush=True)
 
 
 def work(key):
@@ -60,7 +61,7 @@ def consume():
             time.sleep(1)
 
 
-print("connecting to", env["SHOP_URL"], "with", env.get("API_KEY"), *sys.argv[2:], FROM_SETTINGS, flush=True)
+print("connecting to", env["SHOP_URL"], "with", env.get("API_KEY"), *sys.argv[2:], flush=True)
 print("from the settings: amqp://shop:" + "zq" + "settings7x9k@broker.test", flush=True)
 if sys.argv[1] == "api":
     http.server.HTTPServer(("localhost", 5000), Api).serve_forever()

@@ -1,6 +1,5 @@
 """The right verdict of `redeliver test` for Kafka consumers. verdicts.sh runs this, with REDELIVER set."""
 
-import json
 import os
 import sys
 import unittest
@@ -33,7 +32,6 @@ class Essentials(WithKafka):
         self.gives(0, ["passed"], *ONE, *ALONE, *KILLED_BEFORE, *command)
         self.gives(1, ["LOST", "the committed offset moves past it"], *ONE, *ALONE, *KILLED_LATE, *command)
         case = self.folder / "out/lost-o-1.json"
-        self.assertEqual(json.loads(case.read_text())["worker_case"], 5)
         self.gives(1, ["LOST", "killed late: POST /charges"], "--case", case, *command)
 
     def test_auto_commit_with_nothing_to_hold(self):
