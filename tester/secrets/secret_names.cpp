@@ -160,6 +160,12 @@ std::vector<FoundSecret> named_secrets_in(std::string_view text, TextKind kind) 
         secret.lead = lead_of(secret.value, text);
         if (!is_no_secret(secret.value)) found.push_back(std::move(secret));
     }
+    // `$token` could also be a password in quotes, unless the text sets that variable.
+    std::erase_if(found, [&](const FoundSecret& each) {
+        const std::size_t sign = each.value.rfind('$');
+        return sign != std::string_view::npos &&
+               std::ranges::contains(words_in(text, "_$"), each.value.substr(sign + 1));
+    });
     return found;
 }
 
@@ -190,13 +196,7 @@ std::vector<FoundSecret> secrets_in_command(std::string_view text) {
             add_random_segments(word.substr(equals + 1), variable_name(word.substr(0, equals)),
                                 found);
     // A placeholder makes another value in each trial, and the shell expands `$TOKEN` by itself.
-    const std::vector<std::string_view> words = words_in(text, "_$");
-    std::erase_if(found, [&](const FoundSecret& each) {
-        // `$token` could also be a password in quotes, unless the command sets that variable.
-        if (const std::size_t sign = each.value.rfind('$');
-            sign != std::string_view::npos &&
-            std::ranges::contains(words, each.value.substr(sign + 1)))
-            return true;
+    std::erase_if(found, [](const FoundSecret& each) {
         return std::ranges::any_of(std::array{"{key", "{n}", "{n:", "{k}", "{secret-", "$(", "${"},
                                    [&](const char* mark) { return each.value.contains(mark); });
     });
