@@ -29,7 +29,7 @@ std::size_t behind(std::string_view sql, std::string_view end, std::size_t from)
 }
 
 /// Names and `signs`; no comments, and of texts only that they are there.
-Tokens tokens_of(std::string_view sql, std::string_view signs = "();") {
+Tokens sql_tokens(std::string_view sql, std::string_view signs = "();") {
     Tokens tokens;
     // The parts of `"public"."paid"` are one name.
     const auto add_name = [&](std::string_view name) {
@@ -299,7 +299,7 @@ model::Access access_of_one(const Tokens& tokens) {
 }
 
 std::vector<Tokens> statements_with_signs(std::string_view sql) {
-    Tokens tokens = tokens_of(sql, all_signs);
+    Tokens tokens = sql_tokens(sql, all_signs);
     std::erase(tokens, "");
     return statements_in(std::move(tokens));
 }
@@ -344,7 +344,7 @@ model::Access statement_access(std::string_view sql) {
 }
 
 bool locks_rows(std::string_view sql) {
-    const Tokens tokens = tokens_of(sql);
+    const Tokens tokens = sql_tokens(sql);
     for (std::size_t i = 0; i < tokens.size(); ++i) {
         const std::string word = sim::upper_case(tokens[i]);
         // An upsert is taken for an insert.
@@ -379,23 +379,23 @@ std::vector<std::string> uncounted_writes(std::string_view sql) {
 
 std::vector<WritingStatement> writing_statements(std::string_view sql) {
     std::vector<WritingStatement> writes;
-    for (const Tokens& statement : statements_in(tokens_of(sql, "();,+-*|")))
+    for (const Tokens& statement : statements_in(sql_tokens(sql, "();,+-*|")))
         if (auto write = write_of_one(statement)) writes.push_back(std::move(*write));
     return writes;
 }
 
-std::vector<std::string> words_outside_texts(std::string_view sql) { return tokens_of(sql, ""); }
+std::vector<std::string> words_outside_texts(std::string_view sql) { return sql_tokens(sql, ""); }
 
 std::string statement_name(std::string_view sql) {
     Named heaviest;
-    for (const Tokens& statement : statements_in(tokens_of(sql)))
+    for (const Tokens& statement : statements_in(sql_tokens(sql)))
         if (Named named = name_of_one(statement); named.weight > heaviest.weight)
             heaviest = std::move(named);
     return heaviest.name;
 }
 
 std::vector<std::string> statement_columns(std::string_view sql) {
-    Tokens tokens = tokens_of(sql, all_signs);
+    Tokens tokens = sql_tokens(sql, all_signs);
     std::erase(tokens, "");
     const std::string name = statement_name(sql);
     const std::string verb = name.substr(0, name.find(' '));
@@ -411,7 +411,7 @@ std::vector<std::string> statement_columns(std::string_view sql) {
 }
 
 bool is_query(std::string_view text) {
-    const Tokens tokens = tokens_of(text);
+    const Tokens tokens = sql_tokens(text);
     if (tokens.size() < 2) return false;
     const std::string verb = sim::upper_case(tokens.front());
     return verb == "SELECT" || verb == "WITH" || verb == "TABLE" || verb == "VALUES";
