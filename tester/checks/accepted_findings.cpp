@@ -90,8 +90,10 @@ std::string AcceptedFinding::text() const {
     if (!operation.empty()) text += fmt::format("  operation  {}\n", on_one_line(operation));
     for (const std::string& each : damage) text += fmt::format("  damage  {}\n", each);
     for (const std::string& each : companions) text += fmt::format("  with  {}\n", each);
-    for (const FaultPattern& each : faults)
-        text += fmt::format("  fault  {}\n", on_one_line(each.text()));
+    // Sorted as they are written, because an escape may change the order.
+    std::set<std::string> lines;
+    for (const FaultPattern& each : faults) lines.insert(on_one_line(each.text()));
+    for (const std::string& each : lines) text += fmt::format("  fault  {}\n", each);
     return text;
 }
 
