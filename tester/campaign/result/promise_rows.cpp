@@ -204,8 +204,8 @@ private:
         else if (trials_with_order_ > 0)
             add(Subject::order, Shown::not_required, 0,
                 fmt::format(
-                    "no overtaking showed in {} trials; to require order, use {{k}} in --message",
-                    trials_with_order_));
+                    "no overtaking showed in {} trial{}; to require order, use {{k}} in --message",
+                    trials_with_order_, trials_with_order_ == 1 ? "" : "s"));
         if (!requires_order() || !run_.evidence) return;
         // With several requests, a wrong order shows as other data.
         for (const Finding& finding : campaign_.findings)
