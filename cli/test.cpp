@@ -276,7 +276,9 @@ private:
     }
 
     void write_failure(const tester::NotTestable& error) {
-        std::string text = "redeliver: " + scenarios::printable(error.what()) + "\n";
+        std::string text =
+            "redeliver: " + scenarios::printable(display_.without_shown_notices(error.what())) +
+            "\n";
         const auto& log = error.log();
         tester::NotTestable::Logs logs;
         if (log && !log->text().empty()) {

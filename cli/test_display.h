@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <utility>
+#include <vector>
 
 #include "cli/interruption.h"
 #include "cli/output_secrets.h"
@@ -40,6 +41,16 @@ public:
 
     void on_notice(std::string_view label, const std::string& text) override {
         warn(label, masked_program_text(text));
+        notices_.push_back(text);
+    }
+
+    /// An error lists the run's refusals after its own text. This removes those that the terminal
+    /// already shows.
+    std::string without_shown_notices(std::string error) const {
+        for (const std::string& notice : notices_)
+            if (const std::size_t at = error.find("; " + notice); at != std::string::npos)
+                error.erase(at, notice.size() + 2);
+        return error;
     }
 
     void on_survey(const tester::FlowSurvey& survey) override {
@@ -141,6 +152,7 @@ private:
     std::string operation_;
     /// What each operation has last been doing.
     std::map<std::string, std::string> stages_;
+    std::vector<std::string> notices_;
     bool has_first_ = false;
 };
 

@@ -203,7 +203,8 @@ class FilesWithoutRoot(Files):
         far.chmod(0o777)
         service = api(f"touch {far}/file || true; {CHARGE}")
         text = f"api may not write {far}/file, which cannot be made private: --allow-path {far} allows"
-        self.gives(64, [text, f"--ignore {far}/file"], *service)
+        output = self.gives(64, [text, f"--ignore {far}/file"], *service)
+        self.assertEqual(output.count(text), 1, output)
         self.passes(*service, "--ignore", f"{far}/file", texts=[text])
         self.assertEqual(list(far.iterdir()), [])
         self.passes(*service, "--allow-path", far)
