@@ -107,8 +107,12 @@ private:
             cover_devices();
         } else if (path == "/sys" || (S_ISREG(status.st_mode) && !copied_.contains(path))) {
             bind(path, Region::Kind::read_only);
-        } else if (S_ISDIR(status.st_mode) && ::access(path.c_str(), X_OK) == 0) {
-            cover_folder(path);
+        } else if (S_ISDIR(status.st_mode)) {
+            // A closed folder stays closed. As an empty one, it would report its files as missing.
+            if (::access(path.c_str(), X_OK) == 0)
+                cover_folder(path);
+            else if (!plan_.folders.contains(path))
+                bind(path, Region::Kind::read_only);
         }
     }
 

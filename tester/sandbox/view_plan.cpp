@@ -43,7 +43,7 @@ ViewPlan plan_view(const std::vector<std::string>& data_folders,
     ViewPlan plan;
     const auto add = [&](const std::string& folder, int depth) {
         std::error_code error;
-        if (!fs::is_directory(folder, error)) return;
+        if (!fs::is_directory(folder, error) || ::access(folder.c_str(), X_OK) != 0) return;
         const auto [path, is_new] = plan.folders.insert(canonical_path(folder));
         if (is_new && ::geteuid() != 0) find_foreign(*path, depth, plan.foreign);
     };

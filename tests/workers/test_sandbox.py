@@ -210,6 +210,17 @@ class FilesWithoutRoot(Files):
         self.passes(*service, "--allow-path", far)
         self.assertEqual(list(far.iterdir()), [far / "file"])
 
+    def test_a_closed_folder_denies_permission(self):
+        # The mount makes the sandbox rebuild the project's folder, as it always does the root folder.
+        closed = self.folder / "closed"
+        closed.mkdir(mode=0o700)
+        shutil.copy("/usr/bin/true", closed)
+        self.prepare("mkdir volume")
+        mounted = ("unshare", "--mount", "sh", "-ec", 'mount -t tmpfs none volume; exec "$@"', "sh")
+        self.launcher = (*mounted, *self.launcher)
+        for home in (self.home, closed):
+            self.gives(64, ["cannot start closed/true: Permission denied"], "--", "closed/true", HOME=home)
+
 
 class Systems(InSandbox):
     def test_root_without_the_capabilities_as_in_a_container(self):
