@@ -19,9 +19,12 @@ using Meaning = model::Request::Meaning;
 /// because a message may pass through several topics.
 void add_items(model::Request& step, const std::string& topic, const std::vector<Item*>& items) {
     if (items.empty()) return;
+    // A client lists its topics in any order, so a fault planned for any of them matches.
+    const std::string name = step.name.substr(0, step.name.find(' ')) + " " + topic;
+    if (!std::ranges::contains(step.batch_names, name)) step.batch_names.push_back(name);
     if (step.item_ids.empty()) {
         step.role = Role::ordinary;
-        step.name += " " + topic;
+        step.name = name;
         step.target = topic;
     }
     for (const Item* const item : items) step.item_ids.push_back(item->id);
