@@ -197,6 +197,23 @@ def fifo_deduplicates_after_a_delete(sqs):
     yield queue.bodies()
 
 
+@expect(True)
+def fifo_dead_letter_has_its_id_as_deduplication_id(sqs):
+    queue, first = in_flight(sqs, fifo=True, max_receives=1)
+    queue.change(first, 0)
+    queue.receive(WaitTimeSeconds=1)
+    (dead,) = queue.dead_letters.receive()
+    yield dead["Attributes"]["MessageDeduplicationId"] == dead["MessageId"]
+
+
+@expect(["a"], ["a"], [])
+def fifo_repeats_a_receive(sqs):
+    queue = Queue(sqs, fifo=True)
+    queue.send("a")
+    for attempt in ("first", "first", "second"):
+        yield queue.bodies(ReceiveRequestAttemptId=attempt)
+
+
 @expect(["1", "2"])
 def fifo_deduplicates_by_group(sqs):
     queue = Queue(sqs, fifo=True, DeduplicationScope="messageGroup", FifoThroughputLimit="perMessageGroupId")

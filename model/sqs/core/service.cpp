@@ -41,6 +41,17 @@ StoredMessage Queue::remove(MessageId id) {
     return stored;
 }
 
+const Queue::Attempt* Queue::repeated_by(const Receive& command) const {
+    const auto found = attempts_.find(command.attempt_id);
+    if (found == attempts_.end()) return nullptr;
+    const bool is_in_flight = std::ranges::all_of(found->second.receipts, [&](Receipt each) {
+        const Messages::Entry* const entry = find(each.id);
+        return entry != nullptr && entry->lease &&
+               entry->payload.receive_count == each.receive_count;
+    });
+    return is_in_flight ? &found->second : nullptr;
+}
+
 void Service::record(Event::Kind kind, const std::string& queue, const StoredMessage& stored) {
     events_.push_back({kind, queue, stored.id, stored.message.body, stored.receive_count});
 }
@@ -62,6 +73,9 @@ void Service::advance(sim::WallTime now) {
             record(Event::Kind::expired, name, queue.remove(queue.by_age_.begin()->second));
         for (const queue::MessageNumber number : queue.messages_.advance(now_))
             record(Event::Kind::visible_again, name, queue.messages_.find(number)->payload);
+        std::erase_if(queue.attempts_, [&](const auto& each) {
+            return each.second.at + deduplication_interval <= now_;
+        });
         auto& ends = queue.deduplication_ends_;
         for (; !ends.empty() && ends.front().first <= now_; ends.pop_front())
             queue.recently_sent_.erase(ends.front().second);
@@ -95,14 +109,19 @@ MessageId Service::send(const std::string& queue, Message message,
     return last_id_;
 }
 
-Service::Preview Service::preview(const std::string& queue, std::size_t max_messages) const {
+Service::Preview Service::preview(const std::string& queue, const Receive& command) const {
     const Queue& source = queues_.at(queue);
+    const std::size_t max_messages = std::min(command.max_messages, max_batch_size);
     const auto& entries = source.messages_.entries();
     const auto& visible = source.messages_.ready();
     const std::string& dead_letters = source.settings.dead_letter_queue;
     const bool redrives = dead_letters != queue && queues_.contains(dead_letters);
 
     Preview preview;
+    if (const Queue::Attempt* const attempt = source.repeated_by(command)) {
+        for (const Receipt& each : attempt->receipts) preview.received.push_back(each.id);
+        return preview;
+    }
     const auto is_full = [&] { return preview.received.size() >= max_messages; };
     const auto take_from = [&](const std::set<queue::MessageNumber>& numbers) {
         for (const queue::MessageNumber number : numbers) {
@@ -121,7 +140,7 @@ Service::Preview Service::preview(const std::string& queue, std::size_t max_mess
 }
 
 std::vector<StoredMessage> Service::receive(const std::string& queue, const Receive& command) {
-    const Preview chosen = preview(queue, std::min(command.max_messages, max_batch_size));
+    const Preview chosen = preview(queue, command);
     Queue& source = queues_.at(queue);
     for (const MessageId id : chosen.dead_lettered) {
         StoredMessage stored = source.remove(id);
@@ -135,15 +154,25 @@ std::vector<StoredMessage> Service::receive(const std::string& queue, const Rece
     const sim::WallTime ends =
         now_ + command.visibility_timeout.value_or(source.settings.visibility_timeout);
     std::vector<StoredMessage> received;
+    const bool is_repeat = source.repeated_by(command) != nullptr;
     for (const MessageId id : chosen.received) {
-        StoredMessage& stored =
-            source.messages_.lease(source.numbers_.at(id), {command.consumer, ends}).payload;
-        ++stored.receive_count;
-        stored.last_received_at = now_;
-        stored.last_consumer = command.consumer;
-        if (!stored.first_received_at) stored.first_received_at = now_;
-        record(Event::Kind::received, queue, stored);
-        received.push_back(stored);
+        const queue::MessageNumber number = source.numbers_.at(id);
+        if (is_repeat) {
+            source.messages_.extend(number, ends);
+        } else {
+            StoredMessage& stored =
+                source.messages_.lease(number, {command.consumer, ends}).payload;
+            ++stored.receive_count;
+            stored.last_received_at = now_;
+            stored.last_consumer = command.consumer;
+            if (!stored.first_received_at) stored.first_received_at = now_;
+        }
+        record(Event::Kind::received, queue, received.emplace_back(source.find(id)->payload));
+    }
+    if (source.settings.is_fifo && !command.attempt_id.empty() && !is_repeat && !received.empty()) {
+        Queue::Attempt& attempt = source.attempts_[command.attempt_id] = {now_, {}};
+        for (const StoredMessage& each : received)
+            attempt.receipts.push_back({each.id, each.receive_count});
     }
     if (ends == now_) advance(now_);
     return received;
@@ -178,6 +207,10 @@ VisibilityChange Service::change_visibility(const std::string& queue, Receipt re
     if (entry == nullptr || is_outdated(queue, receipt)) return VisibilityChange::no_such_message;
     if (now_ + timeout > entry->payload.last_received_at + max_visibility_timeout)
         return VisibilityChange::too_long;
+    // A receive cannot be repeated once one of its messages has been changed.
+    std::erase_if(source.attempts_, [&](const auto& each) {
+        return std::ranges::contains(each.second.receipts, receipt.id, &Receipt::id);
+    });
     // A message that is visible again gets a new lease, which must not count as a delivery.
     if (entry->lease)
         source.messages_.extend(entry->number, now_ + timeout);

@@ -103,6 +103,8 @@ struct Receive {
     std::optional<sim::Duration> visibility_timeout = {};
     /// An id for the consumer, chosen by the caller. It is stored as the holder of the leases.
     std::uint64_t consumer = 0;
+    /// ReceiveRequestAttemptId. Only FIFO queues use it.
+    std::string attempt_id = {};
 };
 
 enum class VisibilityChange : std::uint8_t { changed, no_such_message, expired, too_long };
@@ -136,6 +138,16 @@ private:
     std::map<MessageId, std::uint32_t> expired_receipts_;
     std::map<DeduplicationKey, MessageId> recently_sent_;
     std::deque<std::pair<sim::WallTime, DeduplicationKey>> deduplication_ends_;
+
+    /// A receive of the last five minutes that had an attempt id, and that can be repeated.
+    struct Attempt {
+        sim::WallTime at;
+        std::vector<Receipt> receipts;
+    };
+    /// The earlier receive that `command` repeats. Null if there is none, or if one of its messages
+    /// has been deleted or is no longer in flight.
+    const Attempt* repeated_by(const Receive& command) const;
+    std::map<std::string, Attempt> attempts_;
 };
 
 /// All queues of one account. Time passes only in `advance`, so call that first. Any queue that you
@@ -163,12 +175,13 @@ public:
         std::vector<MessageId> dead_lettered = {};
     };
     /// Returns which messages `receive` would deliver or dead-letter now, and changes nothing.
-    Preview preview(const std::string& queue, std::size_t max_messages) const;
+    Preview preview(const std::string& queue, const Receive& command) const;
 
     /// A short poll. Redrive is lazy: a message that was received `max_receive_count` times moves
     /// to the dead-letter queue only when another receive finds it. A FIFO queue returns as many
     /// messages of one group as it can, and skips a group whose oldest message is in flight. The
-    /// receipt of each returned message is `{id, receive_count}`.
+    /// receipt of each returned message is `{id, receive_count}`. A repeat of an attempt id returns
+    /// the same messages and receipts, and restarts their visibility timeout.
     std::vector<StoredMessage> receive(const std::string& queue, const Receive& command);
 
     /// Deletes a message, and returns whether it was in the queue. SQS reports success in both

@@ -77,8 +77,9 @@ Api::Poll Api::poll_in(const Json& request, const std::string& queue) const {
     const std::int64_t count =
         number_in(request, "MaxNumberOfMessages", 1, max_batch_size).value_or(1);
     const seconds usual_wait{number_attribute(queue, "ReceiveMessageWaitTimeSeconds")};
-    return {{static_cast<std::size_t>(count),
-             seconds_in(request, "VisibilityTimeout", max_visibility_timeout)},
+    return {{.max_messages = static_cast<std::size_t>(count),
+             .visibility_timeout = seconds_in(request, "VisibilityTimeout", max_visibility_timeout),
+             .attempt_id = text_in(request, "ReceiveRequestAttemptId")},
             seconds_in(request, "WaitTimeSeconds", seconds{20}).value_or(usual_wait)};
 }
 
@@ -208,7 +209,10 @@ std::map<std::string, std::string> Api::system_attributes(const std::string& que
             {"ApproximateFirstReceiveTimestamp", timestamp(stored.first_received_at.value())},
             {"ApproximateReceiveCount", std::to_string(stored.receive_count)},
             {"MessageGroupId", stored.message.group},
-            {"MessageDeduplicationId", stored.message.deduplication_id},
+            // AWS replaces the id of a dead letter, so that two with the same id are both kept.
+            {"MessageDeduplicationId", is_fifo && !stored.source_queue.empty()
+                                           ? public_id(stored.id)
+                                           : stored.message.deduplication_id},
             {"SequenceNumber", is_fifo ? sequence_number(stored.id) : ""},
             {"AWSTraceHeader", stored.message.trace_header},
             {"DeadLetterQueueSourceArn",
@@ -224,7 +228,7 @@ Json Api::receive_messages(const Call& call, const std::string& queue, const Jso
     const std::vector<std::string> system_names = texts_in(request, "MessageSystemAttributeNames");
     const std::vector<std::string> deprecated_names = texts_in(request, "AttributeNames");
 
-    for (const MessageId id : service.preview(queue, command.max_messages).dead_lettered)
+    for (const MessageId id : service.preview(queue, command).dead_lettered)
         owed_duplicates_.erase(id);
     Json response = Json::object();
     for (const StoredMessage& stored : service.receive(queue, command)) {

@@ -412,7 +412,7 @@ private:
         if (is_test_ && !is_read(queue)) read_queues_.push_back(queue);
         step.meaning = Request::Meaning::reads;
         step.reads_published = source() == queue;
-        Service::Preview preview = api_.service.preview(queue, poll.command.max_messages);
+        Service::Preview preview = api_.service.preview(queue, poll.command);
         // A long poll that finds only messages to dead-letter moves them and keeps waiting. Under
         // `redeliver test`, it returns instead, because the trial must record every move as the
         // result of a request.

@@ -76,6 +76,20 @@ TEST_F(SqsService, CountsTheRetentionOfADeadLetterFromTheSendUnlessTheQueueIsFif
     }
 }
 
+TEST_F(SqsService, RepeatsAReceiveWithTheSameAttemptIdForFiveMinutes) {
+    service.set_queue("q", {.is_fifo = true, .visibility_timeout = 1h});
+    service.send("q", {"a"});
+    const Receive attempt{.attempt_id = "first"};
+    service.receive("q", attempt);
+
+    wait(5min - 1us);
+    EXPECT_THAT(service.receive("q", {.attempt_id = "other"}), IsEmpty());
+    EXPECT_THAT(service.receive("q", attempt),
+                ElementsAre(Field(&StoredMessage::receive_count, 1U)));
+    wait(1us);
+    EXPECT_THAT(service.receive("q", attempt), IsEmpty());
+}
+
 TEST_F(SqsService, ReportsWhatHappensToAMessage) {
     service.set_queue("dead", {});
     service.set_queue("q", {.dead_letter_queue = "dead", .max_receive_count = 1});
