@@ -19,6 +19,8 @@ struct ColumnTraits {
     bool is_instant = false;  ///< `timestamptz`: microseconds since the Unix epoch.
     /// The column's limit in PostgreSQL: the most characters of a text, or the largest number.
     std::optional<std::int64_t> most = {};
+    /// A time is stored as a multiple of this many microseconds: 1,000 for `timestamp(3)`.
+    std::uint32_t resolution = 1;
 };
 
 struct Tables {

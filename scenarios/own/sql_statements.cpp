@@ -76,6 +76,14 @@ void check_size(const database::Value& value, const Tables& tables, std::size_t 
         fmt::format("SQL: found {} for {}, which takes {} to {}", size, name, -*most - 1, *most));
 }
 
+/// Makes a term that is written to a column fit that column's precision.
+void round_time(database::Term& term, const ColumnTraits& column) {
+    if (column.resolution == 1) return;
+    term.resolution = column.resolution;
+    if (term.source == database::Term::Source::constant && term.constant.is_integer())
+        term.constant = database::rounded_time(term.constant.integer(), column.resolution);
+}
+
 database::Term& bound_term(database::AnyStatement& statement, const Binding& binding) {
     if (auto* const insert = std::get_if<database::Insert>(&statement))
         return insert->row[binding.term];
@@ -174,8 +182,11 @@ private:
     database::Assignment read_assignment(database::ColumnId id, std::size_t place) {
         words_.expect("=");
         const database::Column& column = table().columns[index(id)];
-        if (column.type != database::Type::integer || !words_.skip(column.name))
-            return {id, read_term(id, Binding::Clause::set, place)};
+        if (column.type != database::Type::integer || !words_.skip(column.name)) {
+            database::Term term = read_term(id, Binding::Clause::set, place);
+            round_time(term, tables_.traits[table_][index(id)]);
+            return {id, std::move(term)};
+        }
         const bool adds = words_.skip("+");
         if (!adds) words_.expect("-");
         const SqlWords::Word found = words_.next();
@@ -291,6 +302,8 @@ private:
                     read_term(column, Binding::Clause::values, index(column));
         }
         words_.expect(")");
+        for (std::size_t column = 0; column < insert.row.size(); ++column)
+            round_time(insert.row[column], tables_.traits[table_][column]);
         if (words_.skip({"on", "conflict"})) {
             if (words_.is_next("(")) read_conflict_target();
             words_.expect({"do", "nothing"});
@@ -415,7 +428,10 @@ void rebind(Query& query, const Tables& tables, std::span<const database::Value>
                         tables.schema.tables[each.table].columns[each.column]);
         if (each.clause != Binding::Clause::where)
             check_size(value, tables, each.table, each.column);
-        bound_term(query.statement, each).constant = value;
+        database::Term& term = bound_term(query.statement, each);
+        term.constant = value;
+        if (each.clause != Binding::Clause::where)
+            round_time(term, tables.traits[each.table][each.column]);
     }
 }
 

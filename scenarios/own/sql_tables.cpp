@@ -91,17 +91,21 @@ private:
                           "bigint, integer, boolean, timestamptz, text, varchar, uuid or jsonb");
         column.type = type->type;
         std::optional<std::int64_t> most = type->most;
+        std::uint32_t resolution = 1;
         if (words_.skip("(")) {
             const database::Column letters{.name = "a length", .type = database::Type::integer};
             const std::int64_t size = fitting(words_.take().text, letters).integer();
             // For a time, this is the number of digits after the second, and no limit.
+            constexpr std::int64_t most_digits = 6;
+            for (std::int64_t digits = size; type->is_instant && digits < most_digits; ++digits)
+                resolution *= 10;
             if (!type->is_instant) most = size;
             words_.expect(")");
         }
         words_.skip({"with", "time", "zone"});
         table().columns.push_back(std::move(column));
         tables_.traits.back().push_back(
-            {.usual = {}, .is_instant = type->is_instant, .most = most});
+            {.usual = {}, .is_instant = type->is_instant, .most = most, .resolution = resolution});
         while (read_column_constraint()) {}
     }
 

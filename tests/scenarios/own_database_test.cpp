@@ -81,6 +81,15 @@ std::string refusal(std::string_view text, std::vector<SqlValue> parameters = {}
     }
 }
 
+TEST(Sql, ATimeIsRoundedToThePrecisionOfItsColumn) {
+    const Tables tables =
+        read_tables("CREATE TABLE t (a timestamp(3), b timestamp(0), c timestamp)");
+    const std::vector<SqlValue> times = {1'000'500, 2'499'999, 3'000'001};
+    EXPECT_EQ(sql(tables.schema,
+                  read_query(tables, "INSERT INTO t VALUES ($1, $2, $3)", times).statement),
+              "insert into t values (1001000, 2000000, 3000001)");
+}
+
 TEST(Sql, WhatIsNotKnownIsRefusedAndNotTakenForSomethingElse) {
     EXPECT_EQ(refusal("select * from orders join outbox on true"),
               "SQL: found 'join' at character 22 of \"select * from orders join outbox on true\", "

@@ -41,7 +41,7 @@ std::optional<Value> evaluate(const Term& term, const Value* own, sim::WallTime 
     }
     std::int64_t sum = 0;
     if (__builtin_add_overflow(base, term.constant.integer(), &sum)) return std::nullopt;
-    return Value{sum};
+    return Value{term.resolution == 1 ? sum : rounded_time(sum, term.resolution)};
 }
 
 Value present_value(const Term& term, sim::WallTime transaction_began) {

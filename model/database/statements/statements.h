@@ -29,7 +29,19 @@ struct Term {
     /// The constant itself, or else what is added to the source.
     Value constant;
     Source source = Source::constant;
+    /// A computed time is rounded to a multiple of this many microseconds, as in a column of the
+    /// type `timestamp(3)`.
+    std::uint32_t resolution = 1;
 };
+
+/// Rounds a time to the nearest multiple of `resolution`. Half rounds up, as PostgreSQL does for
+/// times after the year 2000.
+constexpr std::int64_t rounded_time(std::int64_t time, std::uint32_t resolution) {
+    const std::int64_t rest = (time % resolution + resolution) % resolution;
+    const bool has_room = time <= std::numeric_limits<std::int64_t>::max() - resolution &&
+                          time >= std::numeric_limits<std::int64_t>::min() + resolution;
+    return has_room ? time - rest + (2 * rest >= resolution ? resolution : 0) : time;
+}
 
 /// `now()`, plus an offset: when the *transaction* began, by the server's wall clock, in
 /// microseconds since the Unix epoch. Source: postgresql.org/docs/15/functions-datetime.html
