@@ -39,6 +39,10 @@ void refuse_if_unsuitable(FaultVariant kind, const Selected& story) {
 std::vector<FaultVariant> chosen_kinds(const ExploreOptions& options, const Selected& story) {
     std::vector<FaultVariant> kinds = options.variants;
     for (const FaultVariant kind : kinds) refuse_if_unsuitable(kind, story);
+    // Only this strategy pairs the fault with one that fails a request.
+    if (options.strategy != Way::enumerate &&
+        std::ranges::contains(kinds, scenarios::find_variant("user_gives_up")))
+        throw UsageError("--only: found 'user_gives_up', which needs --strategy enumerate");
     const bool tries_few = options.faults == 2U || options.strategy == Way::exhaustive;
     if (kinds.empty() && tries_few) {
         kinds = scenarios::cutting_variants();

@@ -250,4 +250,13 @@ Selected select_story(const std::string& argument, const std::vector<std::string
     return story;
 }
 
+std::vector<std::string> ignored_key_notes(const Selected& story,
+                                           const std::vector<std::string>& settings) {
+    // A case has every key of each message, although its user has written none of them.
+    if (story.seed || (!is_file(story.argument) && settings.empty())) return {};
+    std::vector<std::string> notes = system_of(story.scenario).ignored_keys(story.scenario);
+    for (std::string& key : notes) key += " is ignored: it changes nothing in this story";
+    return notes;
+}
+
 }  // namespace redeliver::cli

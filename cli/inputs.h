@@ -62,4 +62,9 @@ std::vector<Selected> select_stories(const std::vector<std::string>& arguments,
 /// The one story of this argument. Throws UsageError for a case.
 Selected select_story(const std::string& argument, const std::vector<std::string>& settings);
 
+/// A warning for each key that the user has set, in a file or with `settings`, and that has no
+/// effect on the story's system.
+std::vector<std::string> ignored_key_notes(const Selected& story,
+                                           const std::vector<std::string>& settings);
+
 }  // namespace redeliver::cli

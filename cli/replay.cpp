@@ -9,6 +9,7 @@
 #include "cli/progress.h"
 #include "explore/explain/explain.h"
 #include "explore/search/campaign.h"
+#include "explore/trial/recorded_end.h"
 #include "reports/exports/exports.h"
 #include "reports/steps/state_text.h"
 #include "reports/text/paragraph.h"
@@ -86,9 +87,30 @@ std::string this_build() {
     return fmt::format("{} {}", build.version, build.commit);
 }
 
-std::string comparison_text(const Case& recorded, const std::optional<Divergence>& divergence,
-                            const Look& look) {
+/// How a replay compares with its case. It is the same if both members are empty.
+struct Comparison {
+    std::optional<Divergence> divergence = {};
+    /// When the recorded trial ended, if this one differs only in where it ends.
+    std::optional<sim::Instant> old_end = {};
+};
+
+Comparison comparison_of(scenarios::TrialRunner& runner, const Case& recorded,
+                         const TrialResult& result) {
+    const std::optional<Divergence> divergence = compare(recorded, result);
+    const auto old_end = divergence ? recorded_end(runner, recorded) : std::nullopt;
+    return {old_end ? std::nullopt : divergence, old_end};
+}
+
+std::string comparison_text(const Case& recorded, const Comparison& comparison,
+                            const TrialResult& result, const Look& look) {
     const std::string label = "recording";
+    const auto& [divergence, old_end] = comparison;
+    if (old_end)
+        return reports::paragraph(
+            painted(Tone::good, label, look), label, label_width,
+            fmt::format("same steps as recorded by build {}, but the end has moved from {} to {}",
+                        recorded.build, reports::moment(*old_end), reports::moment(result.end)),
+            look);
     if (!divergence)
         return reports::paragraph(
             painted(Tone::good, label, look), label, label_width,
@@ -178,15 +200,15 @@ private:
     ExitCode show_trial(scenarios::TrialRunner& runner, const Wanted& wanted) {
         const TrialResult result = run_trial(runner, wanted);
         const reports::Trial trial{wanted.scenario, wanted.plan, wanted.seed, result};
-        std::optional<Divergence> divergence;
-        if (wanted.recorded) divergence = compare(*wanted.recorded, result);
+        const Comparison comparison =
+            wanted.recorded ? comparison_of(runner, *wanted.recorded, result) : Comparison{};
         const Judgement judgement = judge(trial);
         if (options_.format == Format::json) {
-            streams_.out.print(replay_document(trial, divergence));
+            streams_.out.print(replay_document(trial, comparison.divergence, comparison.old_end));
         } else {
-            print(runner, trial, judgement, wanted, divergence);
+            print(runner, trial, judgement, wanted, comparison);
         }
-        return exit_code(judgement, divergence);
+        return exit_code(judgement, comparison.divergence);
     }
 
     TrialResult run_trial(scenarios::TrialRunner& runner, const Wanted& wanted) const {
@@ -206,8 +228,7 @@ private:
     }
 
     void print(scenarios::TrialRunner& runner, const reports::Trial& trial,
-               const Judgement& judgement, const Wanted& wanted,
-               const std::optional<Divergence>& divergence) {
+               const Judgement& judgement, const Wanted& wanted, const Comparison& comparison) {
         const Look& look = streams_.look;
         if (options_.form == ReplayOptions::Form::chart) {
             const auto states = runner.states_of(trial.scenario, trial.plan, trial.seed);
@@ -222,7 +243,7 @@ private:
                 trial, is_brief ? reports::Verbosity::normal : reports::Verbosity::verbose, look));
         }
         if (wanted.recorded)
-            streams_.out.print(comparison_text(*wanted.recorded, divergence, look));
+            streams_.out.print(comparison_text(*wanted.recorded, comparison, trial.result, look));
         streams_.out.print(judgement_text(judgement, trial, look));
     }
 

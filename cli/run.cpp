@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <limits>
 #include <stdexcept>
 
@@ -319,11 +320,7 @@ private:
     std::vector<std::string> notes_of(const Selected& story, const StoryResult& result) const {
         std::vector<std::string> notes =
             reports::notes_of(story.scenario, result, guards_.back(), streams_.look.charset);
-        // A case has every key of each message, although its user has written none of them.
-        if (!story.seed && (is_file(story.argument) || !options_.settings.empty()))
-            for (const std::string& key : system_of(story.scenario).ignored_keys(story.scenario))
-                notes.push_back(
-                    fmt::format("{} is ignored: it changes nothing in this story", key));
+        std::ranges::move(ignored_key_notes(story, options_.settings), std::back_inserter(notes));
         const bool has_trials = result.seeds > 0;
         if (has_trials && !story.seed && (is_file(story.argument) || !options_.settings.empty()))
             for (std::string& note : design_notes(story.scenario, result.coverage))

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "cli/case_page.h"
@@ -54,8 +55,12 @@ const reports::Explored& StoryExploration::search(scenarios::Journal* journal,
                                   .journal = journal});
     progress.end(result_.tried);
     result_.seconds += earlier_seconds;
-    return explored_.emplace(reports::Explored{story_.scenario, text(options_.strategy), result_,
-                                               options_.minimum_hits, fault_choice(options_)});
+    reports::Explored& explored =
+        explored_.emplace(reports::Explored{story_.scenario, text(options_.strategy), result_,
+                                            options_.minimum_hits, fault_choice(options_)});
+    std::ranges::move(ignored_key_notes(story_, options_.settings),
+                      std::back_inserter(explored.judgement.notes));
+    return explored;
 }
 
 std::uint64_t StoryExploration::expected_trials() const {

@@ -51,4 +51,10 @@ const sim::Step* Recording::find(sim::StepNumber number) const {
     return &steps[number - 1];
 }
 
+sim::Subject Recording::owner_of(const sim::Step& step) const {
+    const auto remark = remarks.find(step.number);
+    const bool is_known = remark != remarks.end() && remark->second.handles != sim::Subject::none;
+    return is_known ? remark->second.handles : step.subject;
+}
+
 }  // namespace redeliver::model

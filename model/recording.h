@@ -54,6 +54,13 @@ struct Recording {
         std::string table = {};
         /// For `Access::poll`, the messages whose rows the query has returned.
         std::vector<sim::Subject> found = {};
+        /// The row or the key that the step changes. Equal texts mean the same one.
+        std::string place = {};
+        /// For a change of a row: the `Sent` step of the statement or commit that made it.
+        sim::StepNumber request = sim::no_step;
+        /// The message that the process behind this step was handling, if that is known and is not
+        /// the step's subject.
+        sim::Subject handles = sim::Subject::none;
     };
     std::map<sim::StepNumber, Remark> remarks = {};
     /// The steps that the check of a promise has counted: every step whose kind is in `kinds`, plus
@@ -61,6 +68,10 @@ struct Recording {
     struct Counted {
         sim::KindMask kinds = {};
         std::set<sim::StepNumber> steps = {};
+        /// For a promise that is written as code: the tables that its check has read.
+        std::set<std::string> tables = {};
+        /// The promise is checked by code at the end, which may have read any of the system's data.
+        bool may_read_all = false;
     };
     /// The counted steps of each promise, keyed by the promise's name.
     std::map<std::string, Counted, std::less<>> counted = {};
@@ -117,6 +128,8 @@ struct Recording {
     /// Maps any id of a message to its first id, and returns other subjects (such as nodes)
     /// unchanged. For example, `run-6` and `run-6b` give the same result.
     sim::Subject message_of(sim::Subject subject) const;
+    /// The message that a step belongs to in an explanation: Remark::handles, or else its subject.
+    sim::Subject owner_of(const sim::Step& step) const;
     /// The step with this number; null for `no_step` and for steps that were not kept.
     const sim::Step* find(sim::StepNumber number) const;
 };

@@ -46,7 +46,8 @@ Json promises_json(const Scenario& story, const std::vector<Counts>& promises,
         list.add(Json{{"name", each.name},
                       {"sentence", sentence_of(story, each.name)},
                       {"is_required", each.expected != Expected::nothing},
-                      {"held", each.held},
+                      // A promise that no trial has challenged must not be shown as held.
+                      {"held", each.tested == 0 ? 0 : each.held},
                       {"violated", each.violated},
                       {"excused", each.excused},
                       {"first", each.violated > 0 ? choice_json(first_violation(each)) : Json()}});

@@ -1,6 +1,7 @@
 #include "sim/event_loop.h"
 
 #include <algorithm>
+#include <bit>
 #include <limits>
 #include <string>
 #include <utility>
@@ -168,24 +169,28 @@ Turn EventLoop::turn_of(const Agenda::Event& event) const {
     }
 }
 
-bool EventLoop::is_at_rest(Instant until) const {
-    if (world_.network().in_flight_about_subjects() > 0) return false;
-    if (world_.injector().table().timed_left() > 0) return false;
-    for (const auto& node : world_.nodes_)
-        if (!node->is_alive || node->is_paused) return false;
-    bool is_any_asleep = false;
-    agenda_.for_each([&](const Agenda::Event& event) {
-        is_any_asleep |= event.at > until && world_.processes().ends_foreground_sleep(event);
-    });
-    return !is_any_asleep;
+bool EventLoop::is_calm() const {
+    return world_.network().in_flight_about_subjects() == 0 &&
+           world_.injector().table().timed_left() == 0 &&
+           std::ranges::all_of(world_.nodes_,
+                               [](const auto& node) { return node->is_alive && !node->is_paused; });
 }
 
-Ending EventLoop::conclude(Ending ending) {
+Concluded EventLoop::last_step(Ending ending) const {
     std::uint64_t state = 0;
     for (const auto& node : world_.nodes_)
         if (node->spec.service != nullptr) state = mix(state, node->spec.service->digest());
-    world_.record_because(no_step, NodeId::none, Subject::none,
-                          Concluded{.ending = static_cast<std::uint32_t>(ending), .state = state});
+    return {.ending = static_cast<std::uint32_t>(ending), .state = state};
+}
+
+std::uint64_t EventLoop::fingerprint_if_ended(Ending ending) const {
+    Step step{.at = now_, .number = world_.recorder().last() + 1};
+    step.carry(last_step(ending));
+    return step_hash(std::bit_cast<StepWords>(step), world_.recorder().fingerprint());
+}
+
+Ending EventLoop::conclude(Ending ending) {
+    world_.record_because(no_step, NodeId::none, Subject::none, last_step(ending));
     return ending;
 }
 

@@ -59,10 +59,11 @@ public:
     /// The number of events that have run.
     std::uint64_t events() const { return events_; }
     std::size_t paused_nodes() const { return paused_nodes_; }
-    /// Whether the world is idle: all nodes are running, no request about a message is in flight,
-    /// no timed fault is left, and no process sleeps beyond `until`. A wait for a signal with a
-    /// deadline counts as a sleep. Background processes (Process::set_background) do not count.
-    bool is_at_rest(Instant until) const;
+    /// Whether all nodes are running, no request about a message is in flight, and no timed fault
+    /// is left.
+    bool is_calm() const;
+    /// The fingerprint that the trial would have if it ended now, in this way.
+    std::uint64_t fingerprint_if_ended(Ending ending) const;
 
     // The functions below are for the other classes of the engine.
 
@@ -107,6 +108,7 @@ private:
     NodeId owner_of(const Agenda::Event& event) const;
     Turn turn_of(const Agenda::Event& event) const;
     void ring_timer(const Agenda::Event& event);
+    Concluded last_step(Ending ending) const;
     [[gnu::noinline]] Ending conclude(Ending ending);
 
     World& world_;

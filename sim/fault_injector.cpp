@@ -43,6 +43,7 @@ std::optional<FaultInjector::Fired> FaultInjector::fire(FaultTable::Armed& fault
         fault.has_fired = selected.has_value();
         if (!selected) return {};
     }
+    last_fault_end_ = std::max(last_fault_end_, world_.now() + length_of(fault.what));
     const NodeId target = fault.target == NodeId::none ? performer : fault.target;
     return Fired{fault.number, target,
                  world_.record(target, subject, FaultFired{.fault = fault.number})};

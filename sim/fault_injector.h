@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -34,6 +35,8 @@ public:
     /// The time at which all faults end (the repair). A fault that fires later may postpone it: see
     /// Repair.
     const Instant& repair_time() const { return repair_time_; }
+    /// When the faults that have fired so far are over. `Instant::min()` if none has fired.
+    Instant last_fault_end() const { return std::min(last_fault_end_, repair_time_); }
     /// How many faults the repair has ended early.
     std::uint32_t faults_cut_short() const;
 
@@ -102,6 +105,7 @@ private:
     std::vector<Fired> pending_;
     std::vector<std::pair<NodeId, Crash>> pending_crashes_;
     Instant repair_time_{};
+    Instant last_fault_end_ = Instant::min();
     Repair repair_ = Repair::on_time;
     /// The faults that have fired, and would last beyond the repair.
     std::uint32_t overlong_faults_ = 0;

@@ -30,6 +30,7 @@ ConnectionId Network::connect(NodeId client, NodeId server) {
     self.doing_ = {address.operation, subject, address.occurrence};
     self.is_doing_ = true;
     self.doing_phase_ = CutAt::unsent;
+    self.polled_at_ = world_.now();
     Connection& connection = at(to.connection);
     if (!connection.is_open || connection.client != self.node_ ||
         world_.injector().table().may_aim_at(address)) [[unlikely]]

@@ -67,6 +67,7 @@ void Process::sleep_for(Duration duration) { sleep_until(now() + duration); }
 }
 
 bool Process::wait_for_signal() {
+    polled_at_ = now();
     ++wait_generation_;
     may_close_ = true;
     const Wake woken = park();
@@ -75,6 +76,7 @@ bool Process::wait_for_signal() {
 }
 
 bool Process::wait_for_signal_until(Instant deadline) {
+    polled_at_ = now();
     const Agenda::Handle handle = deadline_at(deadline);
     has_alarm_ = true;
     const bool was_signalled = park() == Wake::signal;
@@ -84,6 +86,7 @@ bool Process::wait_for_signal_until(Instant deadline) {
 }
 
 void Process::wait_until_signalled() {
+    polled_at_ = now();
     ++wait_generation_;
     park();
 }
@@ -94,6 +97,7 @@ void Process::work(OperationKind operation, Subject subject, Duration duration) 
     doing_ = address;
     is_doing_ = true;
     doing_phase_ = CutAt::working;
+    work_began_ = now();
     const Node& node = world_.node(node_);
     const bool is_aimed_at = world_.injector().table().aims_at(address);
     if (is_aimed_at) world_.injector().inject_in_process(*this, address, Point::start);

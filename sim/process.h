@@ -149,6 +149,8 @@ private:
     bool is_doing_ = false;
     CutAt doing_phase_ = CutAt::unsent;
     StepNumber last_step_ = no_step;
+    Instant polled_at_ = Instant::min();  // See Sleeper.
+    Instant work_began_{};
     std::uint32_t wait_generation_ = 0;
     Wake woken_by_ = Wake::timer;
     bool dying_ = false;

@@ -35,6 +35,7 @@ Process& ProcessPool::spawn(Node& node, Body body) {
     process.actor_ = &node;
     process.body_ = std::move(body);
     process.last_step_ = world_.cause();
+    process.polled_at_ = Instant::min();
     process.refusals_ = 0;
     process.heeds_end_ = process.returns_once_ = process.has_alarm_ = false;
     process.is_background_ = false;
@@ -144,11 +145,18 @@ void ProcessPool::kill(Process& process) {
     ensure(process.is_over_, "a process that was killed does not block again");
 }
 
-bool ProcessPool::ends_foreground_sleep(const Agenda::Event& event) const {
-    const EventKind kind = kind_of(event);
-    if ((kind != EventKind::wake && kind != EventKind::deadline) || is_stale(event)) return false;
-    const Process& process = owner_of(event);
-    return (kind == EventKind::wake || process.has_alarm_) && !process.is_background_;
+std::vector<Sleeper> ProcessPool::sleepers() const {
+    std::vector<Sleeper> all;
+    world_.loop().agenda().for_each([&](const Agenda::Event& event) {
+        const EventKind kind = kind_of(event);
+        if ((kind != EventKind::wake && kind != EventKind::deadline) || is_stale(event)) return;
+        const Process& process = owner_of(event);
+        if (process.is_background_ || (kind == EventKind::deadline && !process.has_alarm_)) return;
+        const bool is_working = process.is_doing_ && process.doing_phase_ == CutAt::working;
+        all.push_back(
+            {event.at, process.polled_at_, is_working ? process.work_began_ : Instant::max()});
+    });
+    return all;
 }
 
 Turn ProcessPool::turn_of(const Agenda::Event& event) const {

@@ -14,6 +14,16 @@
 
 namespace redeliver::sim {
 
+/// A process that the clock will wake.
+struct Sleeper {
+    Instant wakes_at;
+    /// When the process last sent a request or began to wait for a signal. A process that only
+    /// sleeps and works cannot learn of new work, so it is still busy with what it had then.
+    Instant polled_at;
+    /// When its Process::work began. `Instant::max()` if the process is not working.
+    Instant working_since;
+};
+
 /// Starts, wakes and kills the processes of a world. The object of a finished process is reused.
 ///
 /// A wait can have several events that would end it, such as a reply and a deadline. Each carries
@@ -55,9 +65,9 @@ public:
         const Process& process = owner_of(event);
         return process.is_over_ || process.wait_generation_ != event.extra;
     }
-    /// Whether the event ends a sleep, or a timed wait for a signal, of a process that is not in
-    /// the background (see Process::set_background).
-    bool ends_foreground_sleep(const Agenda::Event& event) const;
+    /// The processes that sleep, work, or wait for a signal with a deadline. Those in the
+    /// background (see Process::set_background) are left out.
+    std::vector<Sleeper> sleepers() const;
     Turn turn_of(const Agenda::Event& event) const;
 
     /// The used part of each stack, for a checkpoint. Call this only between two events.

@@ -63,7 +63,7 @@ Failure failure_of(const scenarios::StoryResult& result) {
         if (promise.violated > 0)
             return fmt::format("{} broke in {} of {} trials", promise.name, promise.violated,
                                result.seeds);
-        if (promise.held == 0) return fmt::format("{} was never tested", promise.name);
+        if (promise.tested == 0) return fmt::format("{} was never tested", promise.name);
     }
     for (const scenarios::SurpriseReport& surprise : result.surprises) {
         // Seeds that behave too much alike are a weakness of the check, not of the answer.

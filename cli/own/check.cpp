@@ -66,7 +66,7 @@ public:
         const TrialResult first = run_calmly();
         if (is_cut_short(first)) return "the baseline trial (without faults) never becomes idle";
         for (const scenarios::PromiseVerdict& each : first.verdicts) {
-            if (each.verdict.holds == Holds::holds) tested_.emplace_back(each.name);
+            if (each.verdict.is_a_test()) tested_.emplace_back(each.name);
             if (each.verdict.holds == Holds::vacuous)
                 why_not_[std::string(each.name)] = each.verdict.evidence;
             if (each.verdict.holds == Holds::violated) {
@@ -95,7 +95,7 @@ public:
             if (each.what == scenarios::Surprise::trial_inconclusive)
                 trouble_ = fmt::format("seed {} never becomes idle", each.seed.value_or(1));
         for (const scenarios::PromiseResult& promise : result.promises) {
-            if (promise.held + promise.violated > 0) tested_.emplace_back(promise.name);
+            if (promise.tested > 0) tested_.emplace_back(promise.name);
             if (found_ || promise.violated == 0) continue;
             const std::uint64_t seed = promise.first_violating_seed.value();
             const Plan plan = plan_of(runner_, story_, seed);
@@ -117,7 +117,7 @@ public:
             trouble_ = fmt::format("under {} of {}, the trial never becomes idle",
                                    reports::grouped(all.inconclusive), tried);
         for (const scenarios::ExploredPromise& promise : all.promises) {
-            if (promise.held + promise.violated > 0) tested_.emplace_back(promise.name);
+            if (promise.tested > 0) tested_.emplace_back(promise.name);
             if (!promise.first) continue;
             // If an earlier trial has violated the same promise with several faults, use this trial
             // instead. It has at most two faults, so there is little to shrink.
@@ -139,9 +139,8 @@ public:
             if (std::ranges::count(tested_, promise) == 0) {
                 const auto why_not = why_not_.find(promise);
                 const bool is_known = why_not != why_not_.end() && !why_not->second.empty();
-                return fmt::format(
-                    "{} was never tested: {}", promise,
-                    is_known ? why_not->second : scenarios::sentence_of(story_, promise));
+                return is_known ? fmt::format("{} was never tested: {}", promise, why_not->second)
+                                : scenarios::never_tested(story_, promise);
             }
         return {};
     }

@@ -9,12 +9,25 @@
 
 #include <array>
 #include <chrono>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 using namespace std::chrono_literals;
+
+// Workers record these events for the promise about poison. `delivery` is Redis's count.
+struct Delivered {
+    std::string run;
+    std::string entry;  // A gateway that retries may publish a run twice.
+    int delivery;
+};
+struct DeadLettered {
+    std::string run;
+    int delivery;
+};
 
 struct ChatApp : redeliver::System {
     static constexpr int workers = 3;
@@ -35,6 +48,7 @@ struct ChatApp : redeliver::System {
     // Only the promises read these. Unlike a process's variables, they survive crashes.
     std::set<std::string> poison;
     std::set<std::string> dead_letters;
+    std::map<std::string, redeliver::sim::Instant> last_delivery;
 
     ChatApp() {
         workload("run-", "gateway", [this] { gateway(); });
@@ -45,16 +59,35 @@ struct ChatApp : redeliver::System {
         none_lost("replies");
         // 2. No message gets a second reply.
         at_most_once("replies");
-        // 3. Poison, which always fails, becomes a dead letter. Nothing else does.
-        each_in_the_end("poison_is_isolated", "Only poison is dead-lettered, and all of it is.",
-                        [this](redeliver::MessageId id) -> std::optional<std::string> {
-                            const bool is_poison = poison.contains(name_of(id));
-                            if (is_poison == dead_letters.contains(name_of(id))) return {};
-                            return is_poison ? "is never dead-lettered" : "is dead-lettered";
-                        });
+        // 3. Poison, which always fails, becomes a dead letter at its third delivery.
+        promise_that_poison_is_isolated();
         // 4. A conversation's replies keep their order. A group of workers breaks this.
         in_order("replies");
-        // For a promise about single steps, call `record(event)` there, and check it in `at_every`.
+    }
+
+    /// Checks of the same name make up one promise. Each returns what is wrong, or nothing.
+    void promise_that_poison_is_isolated() {
+        using Wrong = std::optional<std::string>;
+        const std::string name = "poison_is_isolated";
+        const std::string sentence =
+            "Only poison is dead-lettered, and all of it is: at its third delivery, or later if a "
+            "fault interrupts that one.";
+        at_every<DeadLettered>(name, sentence, [this](const DeadLettered& letter) -> Wrong {
+            dead_letters.insert(letter.run);
+            if (!poison.contains(letter.run)) return "is dead-lettered, although it is no poison";
+            if (letter.delivery < 3) return "is dead-lettered before its third delivery";
+            return {};
+        });
+        at_every<Delivered>(name, sentence, [this](const Delivered& now) -> Wrong {
+            const auto before = std::exchange(last_delivery[now.entry], world().now());
+            if (!poison.contains(now.run) || now.delivery <= 3 || had_fault_since(before))
+                return {};
+            return "is delivered more than three times, although no fault has interrupted it";
+        });
+        each_in_the_end(name, sentence, [this](redeliver::MessageId id) -> Wrong {
+            if (!poison.contains(name_of(id)) || dead_letters.contains(name_of(id))) return {};
+            return "is never dead-lettered";
+        });
     }
 
     /// After a crash, `next_arrival` returns the same message again, as a user would retry it.
@@ -94,6 +127,7 @@ struct ChatApp : redeliver::System {
     void handle(const redeliver::Entry& entry, int delivery, redeliver::RedisClient& stream,
                 redeliver::DatabaseClient& sql) {
         const std::string run(entry["run"]);
+        record(Delivered{run, entry.id, delivery});
         if (work_or_fail(message_named(run).value(), redeliver::sim::uniform(50ms, 500ms))) {
             // The primary key makes this safe to repeat.
             if (!insert(sql, "replies", run)) return;
@@ -102,7 +136,7 @@ struct ChatApp : redeliver::System {
         } else {
             if (delivery < most_deliveries) return;
             if (!stream.dead_letter("runs:dead", entry).arrived()) return;
-            dead_letters.insert(run);
+            record(DeadLettered{run, delivery});
         }
         stream.acknowledge(group, entry);  // XACK
     }

@@ -6,6 +6,7 @@
 #include "explore/search/enumeration.h"
 #include "explore/search/overlaps.h"
 #include "explore/search/variants.h"
+#include "explore/trial/knobs.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/json/bad_input.h"
 
@@ -91,6 +92,10 @@ Scenario small_story(Scenario story, const Plan& plan, const std::string& settin
     return story;
 }
 
+std::uint32_t workers_for(const std::vector<Message>& messages) {
+    return std::max(3U, static_cast<std::uint32_t>(messages.size()));
+}
+
 }  // namespace
 
 std::string group_of(std::string_view node) { return std::string(node.substr(0, node.rfind('-'))); }
@@ -104,8 +109,37 @@ FaultClass class_of(const sim::Fault& fault, const std::vector<Member>& members)
 }
 
 ProofTrials::ProofTrials(TrialRunner& runner, const Scenario& story, const Case& broken,
-                         const std::string& setting) {
-    const Scenario& small = trial_.scenario = small_story(story, broken.plan, setting);
+                         const std::string& setting)
+    : ProofTrials(runner, story, broken, small_story(story, broken.plan, setting)) {}
+
+std::optional<ProofTrials> ProofTrials::with_many_workers(TrialRunner& runner,
+                                                          const Scenario& story, const Case& broken,
+                                                          const std::string& setting) {
+    const Scenario unchanged = small_story(story, broken.plan, "");
+    Scenario changed = small_story(story, broken.plan, setting);
+    const std::uint32_t many = workers_for(draw_messages(changed, broken.seed));
+    bool has_more = false;
+    // The workers that the change adds, such as a relay, keep their number.
+    for (const std::string& path : system_of(unchanged).worker_settings(unchanged)) {
+        const std::optional<std::string> count = value_in(changed, path);
+        if (count != value_in(unchanged, path) || setting.starts_with(path + '=')) return {};
+        if (!count || std::stoul(*count) >= many) continue;
+        try {
+            apply_setting(changed, path + '=' + std::to_string(many));
+            has_more = true;
+        } catch (const BadInput&) {
+            continue;  // The system does not allow so many.
+        }
+    }
+    if (!has_more) return {};
+    return ProofTrials(runner, story, broken, std::move(changed));
+}
+
+std::uint32_t ProofTrials::many_workers() const { return workers_for(trial_.plan.messages); }
+
+ProofTrials::ProofTrials(TrialRunner& runner, const Scenario& story, const Case& broken,
+                         Scenario changed) {
+    const Scenario& small = trial_.scenario = std::move(changed);
     trial_.seed = broken.seed;
     trial_.plan.messages = draw_messages(small, trial_.seed);
     const TrialResult base = runner.run(small, trial_.plan, trial_.seed, Level::everything);
@@ -123,15 +157,21 @@ ProofTrials::ProofTrials(TrialRunner& runner, const Scenario& story, const Case&
             std::ranges::count(variants, info.variant) == 0)
             variants.push_back(info.variant);
 
+    if (std::ranges::none_of(broken.plan.faults, is_giving_up) &&
+        std::ranges::none_of(story.faults.pinned, is_giving_up))
+        std::erase(variants, find_variant("user_gives_up"));
+
     const std::vector<Site> sites = sites_of(recording);
-    for (const Single& single : singles_at(sites, variants)) {
+    for (const Single& single : all_singles_at(sites, variants, small, recording)) {
         const Site& site = sites[single.site];
         const sim::Step* const end = recording.find(site.ended);
-        Entry entry{.fault = fault_at(site, single.point, single.variant, small, recording),
+        const sim::FaultPlan faults = faults_of(single, site, small, recording);
+        Entry entry{.fault = faults.front(),
                     .kind = {},
                     .performer = group_of(recording.text(site.performer)),
                     .fires_by = (end == nullptr ? base.end : end->at).time_since_epoch() + 1s};
         entry.kind = class_of(entry.fault, members);
+        if (single.user_gives_up) entry.giving_up = faults.back();
         // Always try the kinds that a story cannot list as random: failed steps, and pauses that
         // outlast a timer.
         const bool is_only_for_searches =
@@ -163,6 +203,10 @@ Case ProofTrials::with(const Attempt& overlap) const {
 const Case& ProofTrials::with(const Entry& entry) {
     trial_.plan.faults = {entry.fault};
     trial_.scenario.faults.start_until = entry.fires_by;
+    if (!entry.giving_up) return trial_;
+    // A user notices a lost message only when the request times out, and faults must last so long.
+    trial_.plan.faults.push_back(*entry.giving_up);
+    trial_.scenario.faults.start_until = entry.fires_by + longest_variant(trial_.scenario);
     return trial_;
 }
 

@@ -32,6 +32,8 @@ public:
         FaultClass kind;
         std::string performer;  ///< The node whose step triggers the fault, without its number.
         Duration fires_by{};
+        /// The user of the fault's message gives up after it.
+        std::optional<sim::Fault> giving_up = {};
     };
 
     /// Lists the faults to try: crashes, lost requests, lost replies, long pauses, failed steps,
@@ -39,6 +41,13 @@ public:
     /// change under test, or empty for the unchanged story. Throws BadInput.
     ProofTrials(TrialRunner& runner, const Scenario& story, const Case& broken,
                 const std::string& setting);
+    /// The same trials with as many workers as there are messages, and at least three. Returns
+    /// nothing if the story has as many already, or if `setting` chooses the number of workers.
+    static std::optional<ProofTrials> with_many_workers(TrialRunner& runner, const Scenario& story,
+                                                        const Case& broken,
+                                                        const std::string& setting);
+    /// The number of workers that `with_many_workers` uses.
+    std::uint32_t many_workers() const;
 
     const std::vector<Entry>& entries() const { return entries_; }
     /// The trial with this entry's fault. The reference is valid until the next call.
@@ -49,6 +58,8 @@ public:
     std::uint64_t events_without_faults() const { return events_; }
 
 private:
+    ProofTrials(TrialRunner& runner, const Scenario& story, const Case& broken, Scenario changed);
+
     Case trial_;
     std::vector<Entry> entries_;
     std::vector<Attempt> overlaps_;

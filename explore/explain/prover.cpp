@@ -27,6 +27,13 @@ Patience for_proofs(Patience patience) {
     return patience;
 }
 
+/// More workers poll more, so the same faults take several times as many events.
+Patience for_many_workers(Patience patience) {
+    constexpr std::uint64_t factor = 5;
+    patience.events = std::min(patience.events, Patience::any_events / factor) * factor;
+    return for_proofs(patience);
+}
+
 /// Whether the trial's fault repeats, or lasts at least as long as the promise's deadline. No
 /// design can meet the deadline then.
 bool outlasts_deadline(const Case& trial, std::string_view promise) {
@@ -63,6 +70,7 @@ Prover::Prover(TrialRunner& runner, const Scenario& story, const Case& broken,
             4),
       story_budget_(patience),
       proof_budget_(for_proofs(patience)),
+      many_workers_budget_(for_many_workers(patience)),
       whole_story_(runner, story, breakage.promise, story_budget_, patience) {}
 
 bool Prover::has_spent_much() const { return has_ended() || proof_events_ > much_; }
@@ -108,6 +116,7 @@ bool Prover::prove(Variation& change) try {
                       : std::move(effects.longer_wait);
     change.only_retries_longer |= is_amount && change.proof.longest_outage;
     change.proof.is_finished = !proof_budget_.has_ended();
+    if (change.is_fix()) try_many_workers(change);
     return true;
 } catch (const BadInput&) {
     return false;
@@ -220,6 +229,31 @@ bool Prover::try_single_faults(Variation& change) {
         }
     }
     return true;
+}
+
+void Prover::try_many_workers(Variation& change) {
+    auto trials = ProofTrials::with_many_workers(runner_, story_, broken_, change.setting);
+    if (!trials) return;
+    const auto passes = [&](const Case& trial) {
+        change.proof.is_finished = many_workers_budget_.take();
+        if (!change.proof.is_finished) return false;
+        const CappedTrials capped(runner_, ample_events + 20 * trials->events_without_faults());
+        const TrialResult result =
+            runner_.run(trial.scenario, trial.plan, trial.seed, Level::verdicts);
+        many_workers_budget_.spend(result.events);
+        const properties::Verdict& verdict = verdict_of(result, breakage_.promise);
+        if (verdict.holds != Holds::violated ||
+            (verdict.breach == Breach::done && !trial.plan.faults.empty() &&
+             outlasts_deadline(trial, breakage_.promise)))
+            return true;
+        change.proof.broken_with_workers = trials->many_workers();
+        counterexample_ = {trial, breakage_.promise, verdict.breach};
+        return false;
+    };
+    for (const Attempt& overlap : trials->overlaps())
+        if (!passes(trials->with(overlap))) return;
+    for (const ProofTrials::Entry& entry : trials->entries())
+        if (!passes(trials->with(entry))) return;
 }
 
 bool Prover::was_broken_before(const Violation& violation, std::size_t effect) {

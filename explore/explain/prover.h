@@ -14,7 +14,8 @@ namespace redeliver::scenarios {
 
 /// Decides whether a change that helps one case is a real fix, for any system. It runs the whole
 /// story with the change, and then a small version of it with one fault per trial (see
-/// ProofTrials).
+/// ProofTrials). A change that passes is tried again with more workers, because it may work only by
+/// keeping the story's few workers busy.
 class Prover {
 public:
     /// The story's seeds and the single faults each get a budget of `patience`. The other arguments
@@ -36,8 +37,13 @@ public:
     /// Whether the counterexample's violation disappears with these settings.
     bool removes(const Counterexample& violation, const std::vector<std::string>& settings);
 
-    std::uint64_t trials() const { return story_budget_.taken() + proof_budget_.taken(); }
-    bool has_ended() const { return story_budget_.has_ended() || proof_budget_.has_ended(); }
+    std::uint64_t trials() const {
+        return story_budget_.taken() + proof_budget_.taken() + many_workers_budget_.taken();
+    }
+    bool has_ended() const {
+        return story_budget_.has_ended() || proof_budget_.has_ended() ||
+               many_workers_budget_.has_ended();
+    }
     /// Whether so much budget is spent that looking for a second fix is not worth the wait.
     bool has_spent_much() const;
 
@@ -56,6 +62,7 @@ private:
     std::optional<TrialResult> run(const Case& trial, std::uint64_t most_events);
     std::vector<Violation> violations_in(const TrialResult& result) const;
     bool try_single_faults(Variation& change);
+    void try_many_workers(Variation& change);
     bool was_broken_before(const Violation& violation, std::size_t effect);
     bool was_ever_broken(const Violation& violation);
     bool is_fault_of_case(const ProofTrials::Entry& entry);
@@ -69,6 +76,7 @@ private:
     std::uint64_t much_;
     TrialBudget story_budget_;
     TrialBudget proof_budget_;
+    TrialBudget many_workers_budget_;
     WholeStory whole_story_;
     std::optional<ProofTrials> unchanged_;
     std::map<std::size_t, Weakness> weaknesses_;

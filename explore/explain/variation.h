@@ -50,6 +50,8 @@ struct Proof {
     bool has_endless_retry = false;
     /// Some trial has tested the explained promise, and it held.
     bool has_held = false;
+    /// A number of workers, above the story's, with which the explained promise still breaks.
+    std::optional<std::uint32_t> broken_with_workers = {};
 };
 
 /// The command that a user can run to confirm a change, and what that command will report.
@@ -120,7 +122,7 @@ struct Variation {
 
     bool is_fix() const {
         return proof.is_finished && !proof.still_broken_by && proof.newly_broken.empty() &&
-               !only_retries_longer && harm.empty();
+               !proof.broken_with_workers && !only_retries_longer && harm.empty();
     }
 };
 

@@ -16,6 +16,7 @@ namespace {
 bool count_verdict(ExploredPromise& promise, std::uint64_t number, const Attempt& attempt,
                    const properties::Verdict& verdict) {
     promise.excused += verdict.excused;
+    if (verdict.is_a_test()) ++promise.tested;
     switch (verdict.holds) {
     case properties::Holds::holds: ++promise.held; break;
     case properties::Holds::vacuous: ++promise.vacuous; break;
@@ -88,7 +89,7 @@ AttemptCounts::AttemptCounts(const Scenario& story, const Strategy& strategy) {
 }
 
 void AttemptCounts::count(const Scenario& story, std::uint64_t number, const Attempt& attempt,
-                          const TrialResult& result, std::optional<std::uint64_t> base_behaviour) {
+                          const TrialResult& result) {
     ++counts.tried;
     counts.fingerprint += sim::mix(number, result.fingerprint);
     behaviours.add(result.behaviour, number);
@@ -112,7 +113,7 @@ void AttemptCounts::count(const Scenario& story, std::uint64_t number, const Att
     const auto last = static_cast<std::uint32_t>(attempt.plan.faults.size() - 1);
     ++tally.tried;
     if (std::ranges::count(result.inert_faults, last) == 0) ++tally.struck;
-    if (result.behaviour != base_behaviour) ++tally.changed;
+    if (result.behaviour != attempt.base_behaviour) ++tally.changed;
     if (broke) ++tally.broke;
 }
 
@@ -120,8 +121,9 @@ void AttemptCounts::pass(JournalEntry& entry) {
     for (std::uint64_t* const count : {&counts.tried, &counts.inconclusive, &counts.fingerprint})
         entry.sum(*count);
     for (ExploredPromise& promise : counts.promises) {
-        for (std::uint64_t* const count : {&promise.held, &promise.violated, &promise.vacuous,
-                                           &promise.inconclusive, &promise.excused})
+        for (std::uint64_t* const count :
+             {&promise.held, &promise.violated, &promise.vacuous, &promise.inconclusive,
+              &promise.excused, &promise.tested})
             entry.sum(*count);
         pass_finding(entry, promise.first);
         pass_finding(entry, promise.example);

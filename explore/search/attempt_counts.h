@@ -18,7 +18,7 @@ struct AttemptCounts {
     /// Adds the result of one attempt. `number` is its position in the exploration, from 1, and
     /// must grow from call to call.
     void count(const Scenario& story, std::uint64_t number, const Attempt& attempt,
-               const TrialResult& result, std::optional<std::uint64_t> base_behaviour);
+               const TrialResult& result);
     /// Writes all counts to `entry`, or adds the entry's counts if it is being read. For a finding
     /// (a trial that broke a promise), only the attempt number and the rank are stored.
     void pass(JournalEntry& entry);

@@ -79,7 +79,11 @@ void check_promise(StoryResult& story, const Scenario& scenario, const PromiseRe
     const std::optional<Surprise> surprise = surprise_of(promise, scenario, needed);
     if (!surprise) return;
     SurpriseReport report{*surprise, std::string(promise.name), "no seed put it to the test"};
-    if (surprise == Surprise::promise_broken) {
+    if (surprise == Surprise::promise_vacuous) {
+        if (const std::string_view challenge = challenge_of(scenario, promise.name);
+            !challenge.empty() && promise.held + promise.vacuous > 0)
+            report.detail = challenge;
+    } else if (surprise == Surprise::promise_broken) {
         report.detail = fmt::format("in {} of {} seeds", promise.violated, story.seeds);
         report.seed = promise.first_violating_seed;
     } else if (surprise == Surprise::promise_unbroken) {

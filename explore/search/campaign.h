@@ -41,7 +41,8 @@ struct PromiseResult {
     std::uint64_t inconclusive = 0;
     std::uint64_t excused = 0;  ///< Breaches, not seeds.
     std::optional<std::uint64_t> first_violating_seed = {};
-    bool is_cost = false;  ///< A correct system may break it, and the story does not name it.
+    bool is_cost = false;      ///< A correct system may break it, and the story does not name it.
+    std::uint64_t tested = 0;  ///< Seeds that count as a test. See Verdict::is_a_test.
 };
 
 /// Why a story is not as expected.
@@ -67,7 +68,8 @@ std::optional<Surprise> surprise_of(const Counts& promise, const Scenario& story
         return Surprise::promise_unbroken;
     if (promise.expected != Expected::holds) return {};
     if (promise.violated > 0) return Surprise::promise_broken;
-    if (promise.held == 0 && must_be_tested(story, promise.name)) return Surprise::promise_vacuous;
+    if (promise.tested == 0 && must_be_tested(story, promise.name))
+        return Surprise::promise_vacuous;
     return {};
 }
 

@@ -1,8 +1,11 @@
 #include "explore/search/enumeration.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
+#include "explore/search/assumptions.h"
+#include "explore/search/challenges.h"
 #include "explore/search/overlaps.h"
 #include "explore/trial/judgement.h"
 #include "sim/ensure.h"
@@ -104,44 +107,70 @@ Scenario with_time_for_pairs(Scenario story, std::uint64_t seed,
     return story;
 }
 
+/// A baseline, and the single faults to try in it.
+struct Load {
+    Load(BaseTrial trial, const std::vector<FaultVariant>& variants)
+        : base(std::move(trial)),
+          sites(sites_of(base.recording())),
+          singles(all_singles_at(sites, variants, base.scenario(), base.recording())) {}
+
+    Attempt attempt(const Single& single) const {
+        const Site& site = sites[single.site];
+        return {.seed = base.seed(),
+                .plan = {.messages = base.messages(),
+                         .faults = faults_of(single, site, base.scenario(), base.recording())},
+                .tried = Tried{site.address.operation, single.point,
+                               single.user_gives_up ? find_variant("user_gives_up").value()
+                                                    : single.variant},
+                .base_behaviour = base.result().behaviour};
+    }
+
+    BaseTrial base;
+    std::vector<Site> sites;
+    std::vector<Single> singles;
+};
+
 class Enumeration final : public Strategy {
 public:
     Enumeration(const Scenario& scenario, const EnumerationOptions& options)
         : options_(options),
           variants_(options.variants.empty() ? variants_of(scenario) : options.variants),
-          base_(options.faults == 2 ? with_time_for_pairs(scenario, options.seed, variants_)
+          own_({options.faults == 2 ? with_time_for_pairs(scenario, options.seed, variants_)
                                     : scenario,
-                options.seed),
-          sites_(sites_of(base_.recording())),
-          singles_(singles_at(sites_, variants_)),
-          overlaps_(overlaps_of(scenario, base_.messages(), base_.recording(), options.seed)) {
+                options.seed},
+               variants_) {
         sim::ensure(options.faults == 1 || options.faults == 2, "one or two faults are enumerated");
-        scope_ = {.end = Scope::End::ahead,
-                  .faults = options.faults,
-                  .kinds = variants_,
-                  .singles = singles_.size()};
+        scope_ = {.end = Scope::End::ahead, .faults = options.faults, .kinds = variants_};
         scope_.strikes = Scope::Strikes::of_strategy;
-        if (std::ranges::count(variants_, find_variant("pause_past_timer")) == 0)
-            std::erase_if(overlaps_, [](const Attempt& each) { return !each.plan.faults.empty(); });
-        if (!system_of(scenario).shared_operations().empty()) scope_.overlaps = overlaps_.size();
         scope_.baseline_points = std::ranges::count(base_.result().covered, 1);
         scope_.is_baseline_broken =
             options.stops_at_broken_baseline && fails_unexpectedly(scenario, base_.result());
-        for (const Site& site : sites_) {
+        add(own_);
+        if (auto challenge =
+                scope_.is_baseline_broken ? std::nullopt : find_challenge(scenario, base_)) {
+            add(challenge_.emplace(
+                BaseTrial(base_.scenario(), options.seed, std::move(challenge->messages)),
+                variants_));
+            scope_.challenge = std::move(challenge->says);
+        }
+        if (std::ranges::count(variants_, find_variant("pause_past_timer")) == 0)
+            std::erase_if(overlaps_, [](const Attempt& each) { return !each.plan.faults.empty(); });
+        if (!system_of(scenario).shared_operations().empty()) scope_.overlaps = overlaps_.size();
+        for (const Site& site : own_.sites) {
             if (site.is_handler_step()) continue;
             scope_.operations += site.stands_for;
             scope_.folded_polls += site.stands_for - 1;
         }
     }
 
-    const Scenario& scenario() const override { return base_.scenario(); }
-    bool adapts() const override { return scope_.singles_tried < singles_.size(); }
+    // The scenario of the second baseline heals no earlier than that of the first.
+    const Scenario& scenario() const override {
+        return (challenge_ ? *challenge_ : own_).base.scenario();
+    }
+    bool adapts() const override { return scope_.singles_tried < scope_.singles; }
     bool needs_results() const override { return options_.faults == 2 && adapts(); }
     Level level() const override { return Level::verdicts; }
     Scope scope() const override { return scope_; }
-    std::optional<std::uint64_t> base_behaviour() const override {
-        return base_.result().behaviour;
-    }
 
     std::optional<Attempt> next() override {
         if (scope_.is_baseline_broken) {
@@ -151,8 +180,10 @@ public:
         }
         // They come first, so that a race is shown without a fault that it does not need.
         if (next_overlap_ < overlaps_.size()) return std::move(overlaps_[next_overlap_++]);
-        if (next_single_ < singles_.size()) return attempt(singles_[next_single_++]);
-        if (scope_.singles_tried < singles_.size()) return {};  // To be learnt from first.
+        if (next_single_ < own_.singles.size()) return own_.attempt(own_.singles[next_single_++]);
+        if (challenge_ && next_single_ < scope_.singles)
+            return challenge_->attempt(challenge_->singles[next_single_++ - own_.singles.size()]);
+        if (scope_.singles_tried < scope_.singles) return {};  // To be learnt from first.
         if (options_.faults == 2)
             if (auto pair = next_pair()) return pair;
         scope_.end = Scope::End::reached;
@@ -165,20 +196,22 @@ public:
             ++scope_.overlaps_tried;
             return;
         }
-        if (scope_.singles_tried == singles_.size()) {
+        if (scope_.singles_tried == scope_.singles) {
             ++scope_.pairs_tried;
             return;
         }
-        const Single& single = singles_[scope_.singles_tried++];
-        if (options_.faults == 2) consider(single, result);
+        const std::uint64_t index = scope_.singles_tried++;
+        if (options_.faults == 2 && index < own_.singles.size() &&
+            !own_.singles[index].user_gives_up)
+            consider(own_.singles[index], result);
     }
 
 private:
-    Attempt attempt(const Single& single) const {
-        const Site& site = sites_[single.site];
-        return {.seed = base_.seed(),
-                .plan = {.messages = base_.messages(), .faults = {base_.fault(site, single)}},
-                .tried = Tried{site.address.operation, single.point, single.variant}};
+    void add(const Load& load) {
+        scope_.singles += load.singles.size();
+        std::ranges::move(overlaps_of(load.base.scenario(), load.base.messages(),
+                                      load.base.recording(), options_.seed),
+                          std::back_inserter(overlaps_));
     }
 
     /// Whether a single fault is worth following with others.
@@ -200,7 +233,7 @@ private:
         }
         const Single& second = followed_->seconds[followed_->next++];
         const Site& site = followed_->sites[second.site];
-        Attempt pair = attempt(followed_->first.single);
+        Attempt pair = own_.attempt(followed_->first.single);
         pair.plan.faults.push_back(fault_at(site, second.point, second.variant, base_.scenario(),
                                             *followed_->result.recording));
         pair.tried = Tried{site.address.operation, second.point, second.variant};
@@ -214,9 +247,8 @@ private:
         ++scope_.firsts_followed;
         followed_.emplace();
         followed_->first = first;
-        const Attempt alone = attempt(first.single);
-        followed_->result =
-            runner_.run(base_.scenario(), alone.plan, alone.seed, Level::everything);
+        const Attempt alone = own_.attempt(first.single);
+        followed_->result = runner_.run(scenario(), alone.plan, alone.seed, Level::everything);
         const Recording& recording = *followed_->result.recording;
         const sim::StepNumber fired = first_fault(recording);
         followed_->sites = prunes() ? sites_of(recording) : all_sites_of(recording);
@@ -242,9 +274,9 @@ private:
 
     EnumerationOptions options_;
     std::vector<FaultVariant> variants_;
-    BaseTrial base_;
-    std::vector<Site> sites_;
-    std::vector<Single> singles_;
+    Load own_;
+    const BaseTrial& base_ = own_.base;
+    std::optional<Load> challenge_;
     std::size_t next_single_ = 0;
     bool has_given_baseline_ = false;
     std::vector<Attempt> overlaps_;
@@ -269,8 +301,33 @@ std::vector<Single> singles_at(const std::vector<Site>& sites,
     return singles;
 }
 
+std::vector<Single> all_singles_at(const std::vector<Site>& sites,
+                                   const std::vector<FaultVariant>& variants,
+                                   const Scenario& scenario, const Recording& recording) {
+    std::vector<Single> singles = singles_at(sites, variants);
+    std::ranges::move(cuts_at(sites, variants, scenario, recording), std::back_inserter(singles));
+    std::ranges::move(give_ups_at(sites, variants), std::back_inserter(singles));
+    return singles;
+}
+
+sim::FaultPlan faults_of(const Single& single, const Site& site, const Scenario& scenario,
+                         const Recording& texts) {
+    // `fault_at` builds a server's fault only for a point at the server.
+    sim::FaultPlan faults = {fault_at(site, single.lag ? sim::Point::after_apply : single.point,
+                                      single.variant, scenario, texts)};
+    if (single.lag) {
+        std::get<sim::AtStep>(faults.front().when).point = single.point;
+        faults.front().what = sim::Failover{*single.lag};
+    }
+    if (single.user_gives_up) faults.push_back(giving_up_on(texts.text(site.address.subject)));
+    return faults;
+}
+
 BaseTrial::BaseTrial(const Scenario& scenario, std::uint64_t seed)
-    : calm_(without_faults(scenario)), seed_(seed), messages_(draw_messages(scenario, seed)) {
+    : BaseTrial(scenario, seed, draw_messages(scenario, seed)) {}
+
+BaseTrial::BaseTrial(const Scenario& scenario, std::uint64_t seed, std::vector<Message> messages)
+    : calm_(without_faults(scenario)), seed_(seed), messages_(std::move(messages)) {
     TrialRunner runner;
     const Plan plan{.messages = messages_, .faults = {}};
     // A trial that ends for want of progress has no end of its own: then its last progress counts.

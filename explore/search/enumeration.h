@@ -15,12 +15,25 @@ struct Single {
     std::uint32_t site = 0;  ///< Index.
     sim::Point point = sim::Point::before_send;
     FaultVariant variant = FaultVariant::crash;
+    /// For a failover that cuts the replica's log at a chosen write. See cuts_at.
+    std::optional<Duration> lag = {};
+    /// The user of the site's message does not try again after this fault. See give_ups_at.
+    bool user_gives_up = false;
 };
+
+/// The faults of a single. There are two only if the user gives up.
+sim::FaultPlan faults_of(const Single& single, const Site& site, const Scenario& scenario,
+                         const Recording& texts);
 
 /// Every single fault of these kinds at these sites, in the order of the sites, then of the
 /// points, then of the variants.
 std::vector<Single> singles_at(const std::vector<Site>& sites,
                                const std::vector<FaultVariant>& variants);
+
+/// `singles_at`, followed by the faults of explore/search/assumptions.h.
+std::vector<Single> all_singles_at(const std::vector<Site>& sites,
+                                   const std::vector<FaultVariant>& variants,
+                                   const Scenario& scenario, const Recording& recording);
 
 /// One trial without any fault of a scenario whose own faults were taken away, pinned and drawn.
 ///
@@ -29,6 +42,7 @@ std::vector<Single> singles_at(const std::vector<Site>& sites,
 class BaseTrial {
 public:
     BaseTrial(const Scenario& scenario, std::uint64_t seed);
+    BaseTrial(const Scenario& scenario, std::uint64_t seed, std::vector<Message> messages);
 
     const Scenario& scenario() const { return calm_; }
     const std::vector<Message>& messages() const { return messages_; }
@@ -55,7 +69,8 @@ struct EnumerationOptions {
 };
 
 /// Every fault at every step, by itself: complete when it ends. With two faults, the second then
-/// ranges over the steps that follow the first in the trial with the first.
+/// ranges over the steps that follow the first in the trial with the first. If the story's load
+/// does not challenge a promise, the single faults are also tried on one that does.
 std::unique_ptr<Strategy> enumerate(const Scenario& scenario, const EnumerationOptions& options);
 
 }  // namespace redeliver::scenarios

@@ -65,14 +65,12 @@ public:
                   .strikes = Scope::Strikes::of_strategy,
                   .faults = options.faults,
                   .orders = {.slack = options.slack}};
+        if (options.faults > 0) scope_.kinds = lone_variants(scenario, variants_);
         ways_.emplace_back();
     }
 
     const Scenario& scenario() const override { return base_.scenario(); }
     Level level() const override { return Level::branchings; }
-    std::optional<std::uint64_t> base_behaviour() const override {
-        return base_.result().behaviour;
-    }
     Scope scope() const override {
         Scope scope = scope_;
         scope.orders.left = ways_.size();
@@ -91,7 +89,8 @@ public:
                         .plan = {.messages = base_.messages(),
                                  .faults = {},
                                  .schedule = {.slack = options_.slack, .picks = way.picks}},
-                        .tried = way.tried};
+                        .tried = way.tried,
+                        .base_behaviour = base_.result().behaviour};
         if (way.fault) attempt.plan.faults.push_back(*way.fault);
         return attempt;
     }

@@ -121,7 +121,7 @@ private:
         AttemptCounts& into = options_.journal ? unwritten_ : sum_;
         for (std::size_t index = 0; index < batch.attempts.size(); ++index)
             into.count(strategy_.scenario(), batch.before + index + 1, batch.attempts[index],
-                       results_[index], strategy_.base_behaviour());
+                       results_[index]);
         results_.clear();
         if (batch.attempts.empty() || options_.journal == nullptr) return;
         unwritten_end_ = batch.block + stride_;

@@ -47,6 +47,7 @@ struct ExploredPromise {
     std::optional<Finding> first;
     /// The violation that is easiest to understand. It is there if `first` is.
     std::optional<Finding> example = {};
+    std::uint64_t tested = 0;  ///< Attempts that count as a test. See Verdict::is_a_test.
 };
 
 /// What came of one kind of fault at one point of a kind of operation.

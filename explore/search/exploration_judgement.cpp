@@ -5,7 +5,6 @@
 
 #include "explore/search/campaign.h"
 #include "explore/search/exploration_judgement.h"
-#include "explore/search/unlisted_promise.h"
 #include "sim/words.h"
 
 namespace redeliver::scenarios {
@@ -102,7 +101,10 @@ private:
         const std::string often = fmt::format("in {} of {}", grouped(promise.violated), trials);
         const std::optional<Surprise> surprise = surprise_of(promise, story_, 1);
         if (surprise == Surprise::promise_vacuous) {
-            doubt(fmt::format("{} was never tested", name), name);
+            // Another load does not help if no trial has run to its end.
+            doubt(promise.held + promise.vacuous == 0 ? fmt::format("{} was never tested", name)
+                                                      : never_tested(story_, name),
+                  name);
         } else if (surprise == Surprise::promise_broken) {
             object(fmt::format("{} was expected to hold, but broke {}", name, often), name);
         } else if (surprise && uses_own_faults()) {
@@ -132,11 +134,7 @@ private:
 
 ExplorationJudgement judge(const Scenario& story, const Exploration& result,
                            std::uint64_t minimum_hits, FaultChoice faults) {
-    ExplorationJudgement judgement = JudgementBuilder(story, result, minimum_hits).judge(faults);
-    for (const ExploredPromise& promise : result.promises)
-        if (auto note = unlisted_promise_note(story, promise.name, promise.violated, result.tried))
-            judgement.notes.push_back(*std::move(note));
-    return judgement;
+    return JudgementBuilder(story, result, minimum_hits).judge(faults);
 }
 
 std::vector<std::string> too_few_hits(const Exploration& result, std::uint64_t least) {

@@ -43,8 +43,7 @@ public:
     Repertoire(const Scenario& scenario, const MutationOptions& options)
         : base_(scenario, options.seed),
           sites_(sites_of(base_.recording())),
-          singles_(singles_at(sites_,
-                              options.variants.empty() ? variants_of(scenario) : options.variants)),
+          singles_(singles_at(sites_, lone_variants(scenario, options.variants))),
           actors_(actors_of(scenario)),
           slack_(options.slack) {
         for (const sim::Step& step : base_.recording().steps)
@@ -147,6 +146,7 @@ public:
         TrialRunner runner;
         book_ = survey(runner, drawn_);
         scope_.strikes = Scope::Strikes::of_strategy;
+        scope_.kinds = lone_variants(scenario, options.variants);
     }
 
     const Scenario& scenario() const override { return repertoire_.base().scenario(); }

@@ -33,8 +33,8 @@ public:
                              .slack = options.slack};
         if (options.faults == 0) return;
         sites_ = sites_of(base_.recording());
-        singles_ =
-            singles_at(sites_, options.variants.empty() ? variants_of(scenario) : options.variants);
+        scope_.kinds = lone_variants(scenario, options.variants);
+        singles_ = singles_at(sites_, scope_.kinds);
     }
 
     const Scenario& scenario() const override { return base_.scenario(); }
@@ -44,9 +44,6 @@ public:
     bool skip(std::uint64_t attempts) override {
         next_ += attempts;
         return true;
-    }
-    std::optional<std::uint64_t> base_behaviour() const override {
-        return base_.result().behaviour;
     }
 
     std::optional<Attempt> next() override {
@@ -66,6 +63,7 @@ private:
         const Site& site = sites_[single.site];
         attempt.plan.faults.push_back(base_.fault(site, single));
         attempt.tried = Tried{site.address.operation, single.point, single.variant};
+        attempt.base_behaviour = base_.result().behaviour;
     }
 
     PriorityOptions options_;

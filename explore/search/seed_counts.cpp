@@ -27,6 +27,7 @@ void keep_least(std::optional<std::uint64_t>& least, std::optional<std::uint64_t
 
 void count_verdict(PromiseResult& promise, const properties::Verdict& verdict, std::uint64_t seed) {
     promise.excused += verdict.excused;
+    if (verdict.is_a_test()) ++promise.tested;
     switch (verdict.holds) {
     case properties::Holds::holds: ++promise.held; break;
     case properties::Holds::vacuous: ++promise.vacuous; break;
@@ -172,6 +173,7 @@ void SeedCounts::add(const SeedCounts& others) {
         PromiseResult& into = promises[index];
         const PromiseResult& from = others.promises[index];
         into.held += from.held;
+        into.tested += from.tested;
         into.violated += from.violated;
         into.vacuous += from.vacuous;
         into.inconclusive += from.inconclusive;
@@ -202,8 +204,9 @@ void SeedCounts::pass(JournalEntry& entry) {
          {&seeds, &fingerprint, &faults, &faults_struck, &faults_cut_short})
         entry.sum(*count);
     for (PromiseResult& promise : promises) {
-        for (std::uint64_t* const count : {&promise.held, &promise.violated, &promise.vacuous,
-                                           &promise.inconclusive, &promise.excused})
+        for (std::uint64_t* const count :
+             {&promise.held, &promise.violated, &promise.vacuous, &promise.inconclusive,
+              &promise.excused, &promise.tested})
             entry.sum(*count);
         entry.least(promise.first_violating_seed);
     }

@@ -31,6 +31,8 @@ struct Attempt {
     std::optional<Tried> tried = {};
     /// What each fault of the plan was drawn as, as far as it was; may be shorter than the plan.
     std::vector<std::optional<FaultKind>> kinds = {};
+    /// The behaviour of these messages without faults, if it is known.
+    std::optional<std::uint64_t> base_behaviour = {};
 };
 
 /// Schedules by drawn priorities, and how likely each is to show a bug.
@@ -84,6 +86,8 @@ struct Scope {
     /// Trials without a fault in which two messages overlap. Nothing if messages share no rows.
     std::optional<std::uint64_t> overlaps = {};
     std::uint64_t overlaps_tried = 0;
+    /// Says how the load was changed for some of the single faults, and why. Empty if it was not.
+    std::string challenge = {};
     /// Second faults that were tried with a first.
     std::uint64_t pairs_tried = 0;
     /// Seconds that were left out because they could not have struck where they are.
@@ -129,8 +133,6 @@ public:
     virtual std::set<std::pair<FaultKind, Phase>> drawable() const { return {}; }
     /// What it has to know of its trials, in order to learn from them.
     virtual Level level() const { return Level::ledger; }
-    /// The behaviour of the trial without faults, if there was one.
-    virtual std::optional<std::uint64_t> base_behaviour() const { return {}; }
 };
 
 }  // namespace redeliver::scenarios

@@ -64,6 +64,36 @@ std::vector<FaultVariant> variants_of(const Scenario& scenario) {
     return all;
 }
 
+std::vector<FaultVariant> lone_variants(const Scenario& scenario,
+                                        std::vector<FaultVariant> chosen) {
+    if (chosen.empty()) chosen = variants_of(scenario);
+    std::erase(chosen, find_variant("user_gives_up"));
+    return chosen;
+}
+
+std::vector<FaultVariant> variants_left_out(const Scenario& scenario,
+                                            const std::vector<FaultVariant>& tried) {
+    const SystemKind& system = system_of(scenario);
+    const std::vector<Member> members = system.members(scenario);
+    const bool has_lease = system.thresholds(scenario).lease.has_value();
+    std::vector<FaultVariant> left_out;
+    for (const VariantInfo& info : fault_variants()) {
+        const FaultKind kind = kind_of(info.variant);
+        // A part that extends another, as Redis with all commands does, lists faults that it
+        // cannot take.
+        const bool is_known =
+            has_fault(system, kind) || std::ranges::any_of(members, [&](const Member& each) {
+                return each.part != nullptr &&
+                       std::ranges::contains(each.part->faults, kind, &FaultInfo::kind);
+            });
+        const bool does_nothing = (info.needs_lease && !has_lease) ||
+                                  (outlasts_timer(info.variant) && past_timer(scenario) == 0s);
+        if (is_known && !does_nothing && !std::ranges::contains(tried, info.variant))
+            left_out.push_back(info.variant);
+    }
+    return left_out;
+}
+
 std::span<const Point> points_of(Site::What what) {
     static constexpr std::array request = {Point::before_send, Point::before_apply,
                                            Point::after_apply, Point::after_reply};

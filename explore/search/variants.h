@@ -18,6 +18,15 @@ std::vector<FaultVariant> variants_of(const Scenario& scenario);
 /// only if `survives_admin_commands()` is true. Runs none of the system's simulated code.
 std::vector<FaultVariant> variants_of(const SystemKind& system);
 
+/// The `chosen` variants, or the default ones if that is empty, without `user_gives_up`. That one
+/// needs a second fault, which only an enumeration adds.
+std::vector<FaultVariant> lone_variants(const Scenario& scenario, std::vector<FaultVariant> chosen);
+
+/// The fault variants that could do something to the story, but are not among `tried`. They include
+/// the admin commands, and those that `variants_of` leaves out because they take too long.
+std::vector<FaultVariant> variants_left_out(const Scenario& scenario,
+                                            const std::vector<FaultVariant>& tried);
+
 /// The points of an operation at which a fault can be injected.
 std::span<const sim::Point> points_of(Site::What what);
 

@@ -50,7 +50,8 @@ std::optional<std::string> first_broken(const Scenario& scenario, const TrialRes
     const auto broke = [&](std::string_view promise) {
         return verdict_of(result, promise).holds == Holds::violated;
     };
-    for (const auto* const listed : {&to_hold(scenario), &scenario.expect.breaks}) {
+    const std::vector<std::string> holds = to_hold(scenario);
+    for (const auto* const listed : {&holds, &scenario.expect.breaks}) {
         for (const std::string& promise : *listed)
             if (broke(promise) && !system_of(scenario).is_implied(promise)) return promise;
         const auto found = std::ranges::find_if(*listed, broke);

@@ -20,7 +20,7 @@ constexpr std::size_t most_candidates = 400;
 bool is_cause_of_its_own(const Scenario& story, const sim::Fault& fault) {
     if (const auto* const crash = std::get_if<sim::Crash>(&fault.what))
         return crash->of == sim::CrashOf::machine && is_server(story, fault.target);
-    return std::holds_alternative<sim::Failover>(fault.what) ||
+    return is_giving_up(fault) || std::holds_alternative<sim::Failover>(fault.what) ||
            std::holds_alternative<sim::ClockStep>(fault.what) ||
            std::holds_alternative<sim::ClockDrift>(fault.what) ||
            std::holds_alternative<sim::Order>(fault.what);

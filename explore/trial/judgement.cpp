@@ -42,7 +42,7 @@ std::vector<Objection> objections(const Check& check, const Checked& checked, st
 }  // namespace
 
 Expected expected_of(const Scenario& scenario, std::string_view promise) {
-    if (std::ranges::count(to_hold(scenario), promise) > 0) return Expected::holds;
+    if (must_hold(scenario, promise)) return Expected::holds;
     if (std::ranges::count(scenario.expect.breaks, promise) > 0) return Expected::breaks;
     return Expected::nothing;
 }

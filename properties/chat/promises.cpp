@@ -22,6 +22,17 @@ constexpr std::array<Make, sizeof...(P)> makers_of(std::type_identity<std::tuple
 }
 constexpr auto makers = makers_of(std::type_identity<Promises>{});
 
+/// See PromiseInfo::challenge.
+std::string_view challenge_of(std::string_view promise) {
+    if (promise == "replies_keep_session_order") return challenge_of_order;
+    if (promise.starts_with("poison_"))
+        return "a poison message must be delivered, so set workload.poison";
+    if (promise == "one_run_per_intention")
+        return "a user must submit a message twice, so set workload.duplicates, or add a fault "
+               "that fails a request";
+    return "a message must get as far as the step that the promise is about, so send one that does";
+}
+
 std::vector<PromiseInfo> ask_all() {
     std::vector<PromiseInfo> infos;
     for (const Make make : makers) {
@@ -38,7 +49,8 @@ std::vector<PromiseInfo> ask_all() {
              .may_be_vacuous = name == "one_run_per_intention",
              .excused_if = name == "poison_is_isolated"
                                ? "a fault interrupted the delivery, or another worker claimed it"
-                               : ""});
+                               : "",
+             .challenge = challenge_of(name)});
     }
     return infos;
 }

@@ -24,7 +24,7 @@ void RepliesKeepSessionOrder::on(const sim::Step& step, const model::Accepted& a
 
 void RepliesKeepSessionOrder::on(const sim::Step& step, const model::ReplyStored&) {
     const sim::Subject overtaker = order_.reply(step.subject);
-    if (order_.has_compared()) matters();
+    if (order_.has_compared()) matters(order_.has_overlapped());
     if (overtaker == sim::Subject::none) return;
     breach(step, step.subject, [&] {
         return fmt::format("was answered after {}, which came later", run_text(overtaker));

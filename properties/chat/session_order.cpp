@@ -9,14 +9,17 @@ using sim::Subject;
 void SessionOrder::clear() {
     places_.clear();
     fronts_.clear();
+    newest_.clear();
     accepted_ = 0;
-    compared_ = false;
+    compared_ = overlapped_ = false;
 }
 
 void SessionOrder::accept(Subject run, std::uint32_t session) {
     Place& place = places_[run];
     place.position = ++accepted_;
     place.session = session;
+    sim::ensure(session <= sim::max_subject_number, "sessions are numbered from 0, without gaps");
+    newest_[session] = accepted_;
 }
 
 Subject SessionOrder::reply(Subject run) {
@@ -24,6 +27,7 @@ Subject SessionOrder::reply(Subject run) {
     if (place.position == 0 || ++place.replies > 1) return Subject::none;
     Front& last = front(place.session);
     compared_ |= last.position != 0;
+    overlapped_ |= newest_[place.session] > place.position;
     if (last.position > place.position) return last.run;
     last = {run, place.position};
     return Subject::none;

@@ -26,6 +26,8 @@ public:
 
     /// Whether two replies have been compared yet: otherwise no order could break.
     bool has_compared() const { return compared_; }
+    /// Whether a run was accepted while an earlier one of its session still awaited its reply.
+    bool has_overlapped() const { return overlapped_; }
 
 private:
     struct Place {
@@ -42,9 +44,11 @@ private:
     Front& front(std::uint32_t session);
 
     RunTable<Place> places_;
-    ByNumber<Front> fronts_;  // By session.
+    ByNumber<Front> fronts_;          // By session.
+    ByNumber<std::uint32_t> newest_;  // By session: the position of its last accepted run.
     std::uint32_t accepted_ = 0;
     bool compared_ = false;
+    bool overlapped_ = false;
 };
 
 }  // namespace redeliver::properties

@@ -20,6 +20,7 @@ Verdict Promise::conclude(sim::Ending ending) {
         if (owed_ > 1) verdict.evidence += fmt::format(" (and {} more like it)", owed_ - 1);
     } else {
         verdict.holds = matters_ ? Holds::holds : Holds::vacuous;
+        verdict.is_unchallenged = matters_ && !is_challenged_;
     }
     verdict.excused = excused_;
     return verdict;
@@ -30,7 +31,7 @@ void Promise::reset() {
     forgotten_.clear();
     violation_ = {};
     excused_ = owed_ = 0;
-    matters_ = false;
+    matters_ = is_challenged_ = false;
 }
 
 void Promise::owed(sim::Subject run, std::string_view evidence) {

@@ -42,8 +42,12 @@ protected:
     Promise(const PromiseCard& card, const Terms& terms) : card_(card), terms_(terms) {}
 
     const Terms& terms() const { return terms_; }
-    /// The antecedent has occurred: the verdict can be more than vacuous.
-    void matters() { matters_ = true; }
+    /// The antecedent has occurred: the verdict can be more than vacuous. For `is_challenged`, see
+    /// Verdict::is_unchallenged.
+    void matters(bool is_challenged = true) {
+        matters_ = true;
+        is_challenged_ |= is_challenged;
+    }
     /// To be shown every step of a loss: breaches about its run may be excused from now on.
     void note_loss(const sim::Step& step) {
         if (sim::contains(losses, step.kind) && model::is_run(step.subject))
@@ -93,6 +97,7 @@ private:
     std::uint32_t excused_ = 0;
     std::uint32_t owed_ = 0;
     bool matters_ = false;
+    bool is_challenged_ = false;
 };
 
 /// `run-6`, `run-6b`.

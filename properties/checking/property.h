@@ -80,7 +80,16 @@ struct PromiseInfo {
     bool needs_whole_load = false;
     /// When it excuses something in any story, as a clause. Empty if only Terms::excuse can.
     std::string_view excused_if = {};
+    /// What must happen in some trial for the promise to count as tested, and how a story can bring
+    /// that about. Empty if any trial tests it.
+    std::string_view challenge = {};
 };
+
+/// The PromiseInfo::challenge of every promise about order.
+inline constexpr std::string_view challenge_of_order =
+    "two messages of one key must be under way together, so shorten workload.span, lower "
+    "workload.sessions, or let the work take longer";
+
 const std::vector<PromiseInfo>& promises();
 
 struct RarePathInfo {

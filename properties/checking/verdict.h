@@ -41,6 +41,14 @@ struct Verdict {
     /// Breaches that were excused because a loss had forgotten the run (Terms::excuse), and, in the
     /// poison promise alone, deliveries from the threshold on that a fault cut short.
     std::uint32_t excused = 0;
+    /// The promise held, but the situation in which a wrong design breaks it did not occur. See
+    /// PromiseInfo::challenge.
+    bool is_unchallenged = false;
+
+    /// Whether the trial counts as a test of the promise, in a run of many trials.
+    bool is_a_test() const {
+        return holds == Holds::violated || (holds == Holds::holds && !is_unchallenged);
+    }
 };
 
 }  // namespace redeliver::properties

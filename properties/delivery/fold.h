@@ -44,14 +44,20 @@ public:
     /// Called when the user learns that the message is accepted. A broker's confirmation to the
     /// sender goes to `on_broker` instead.
     virtual void on_accepted(const Occurrence& when) { on_broker(model::Meaning::accepted, when); }
+    /// Called when a user gives up after a failed request, which may or may not take effect.
+    virtual void on_abandoned(sim::Subject /*message*/) {}
     /// `change` is negative when an effect is undone, as when a row is deleted.
     virtual void on_effect(const Occurrence& /*when*/, int /*change*/) {}
 
     /// Records that a step has violated the promise. Only the first violation is kept.
     void violate(const Occurrence& when, std::string evidence);
     /// Records that the trial has exercised the promise. Without this call, a promise that is not
-    /// violated gets the verdict `vacuous` instead of `holds`.
-    void matters() { matters_ = true; }
+    /// violated gets the verdict `vacuous` instead of `holds`. For `is_challenged`, see
+    /// Verdict::is_unchallenged.
+    void matters(bool is_challenged = true) {
+        matters_ = true;
+        is_challenged_ |= is_challenged;
+    }
     /// Returns the verdict. Call it once, with the last step as `end`. If the trial `was_cut_off`,
     /// effects that are still missing are not violations.
     Verdict conclude(const Occurrence& end, bool was_cut_off);
@@ -69,6 +75,7 @@ private:
     std::optional<Verdict> violation_;
     std::uint64_t owed_ = 0;
     bool matters_ = false;
+    bool is_challenged_ = false;
 };
 
 }  // namespace redeliver::properties

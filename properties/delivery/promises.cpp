@@ -32,7 +32,8 @@ Verdict DeliveryPromise::conclude(const Occurrence& end, bool was_cut_off) {
     if (!violation_ && !was_cut_off) at_end(end.at);
     if (!violation_) {
         if (was_cut_off && needs_the_end()) return {.holds = Holds::inconclusive};
-        return {.holds = matters_ ? Holds::holds : Holds::vacuous};
+        return {.holds = matters_ ? Holds::holds : Holds::vacuous,
+                .is_unchallenged = matters_ && !is_challenged_};
     }
     if (owed_ > 0) {
         violation_->step = end.step;
@@ -150,7 +151,14 @@ void DoneWithin::at_end(sim::Instant) {
 
 void InOrder::enter(sim::Subject message) {
     State& state = states_[message];
-    if (state.rank == 0) state.rank = ++ranked_;
+    if (state.rank != 0) return;
+    state.rank = key_of(message).newest_rank = ++ranked_;
+}
+
+InOrder::Key& InOrder::key_of(sim::Subject message) {
+    const std::size_t key = inputs_.messages.get(message).key;
+    if (key >= keys_.size()) keys_.resize(key + 1);
+    return keys_[key];
 }
 
 void InOrder::on_sent(sim::Subject message) {
@@ -163,16 +171,15 @@ void InOrder::on_broker(Meaning meaning, const Occurrence& when) {
 
 void InOrder::on_effect(const Occurrence& when, int change) {
     State& state = states_[when.message];
-    if (state.rank == 0) return;
+    if (state.rank == 0 || state.is_abandoned) return;
     if (effects_ == Effects::first && (change <= 0 || std::exchange(state.has_effect, true)))
         return;
-    const std::size_t key = inputs_.messages.get(when.message).key;
-    if (key >= latest_.size()) latest_.resize(key + 1, sim::Subject::none);
-    sim::Subject& latest = latest_[key];
+    auto& [latest, newest_rank] = key_of(when.message);
+    has_overlapped_ |= change > 0 && newest_rank > state.rank;
     // A failover can undo the newest effects. Writing them again in order is not a violation.
     if (change <= 0 && latest == when.message) latest = sim::Subject::none;
     if (change <= 0 || latest == when.message) return;
-    if (latest != sim::Subject::none) matters();
+    if (latest != sim::Subject::none) matters(has_overlapped_);
     if (latest == sim::Subject::none || states_.get(latest).rank < state.rank)
         latest = when.message;
     else

@@ -165,6 +165,8 @@ public:
           effects_(effects) {}
 
     void on_sent(sim::Subject message) override;
+    /// A user who has given up goes on without knowing the outcome, so no order is expected.
+    void on_abandoned(sim::Subject message) override { states_[message].is_abandoned = true; }
     void on_broker(model::Meaning meaning, const Occurrence& when) override;
     void on_effect(const Occurrence& when, int change) override;
 
@@ -172,10 +174,18 @@ private:
     struct State {
         std::uint32_t rank = 0;  ///< The message's position in the required order, from 1.
         bool has_effect = false;
+        bool is_abandoned = false;
+    };
+    struct Key {
+        /// The message with the highest rank among those that have had an effect. Reset to `none`
+        /// if that message's effect is undone.
+        sim::Subject latest = sim::Subject::none;
+        std::uint32_t newest_rank = 0;
     };
     bool needs_the_end() const override { return false; }
 
     void enter(sim::Subject message);
+    Key& key_of(sim::Subject message);
 
     const Inputs& inputs_;
     NameOf name_of_;
@@ -184,9 +194,9 @@ private:
     Effects effects_;
     std::uint32_t ranked_ = 0;
     MessageTable<State> states_;
-    /// For each key, the message with the highest rank among those that have had an effect. Reset
-    /// to `none` if that message's effect is undone.
-    std::vector<sim::Subject> latest_;
+    std::vector<Key> keys_;
+    /// Whether a message has had its effect while a later one of its key was already under way.
+    bool has_overlapped_ = false;
 };
 
 /// Checks that a message is dead-lettered only if it can never succeed.

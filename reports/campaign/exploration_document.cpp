@@ -18,13 +18,15 @@ using scenarios::Tried;
 
 Json kind_json(scenarios::FaultVariant kind) { return scenarios::info_of(kind).name; }
 
-Json scope_json(const Scope& scope) {
+Json scope_json(const scenarios::Scenario& story, const Scope& scope) {
     if (scope.end == Scope::End::none || scope.orders.slack.count() > 0) return Json();
     return {{"faults", scope.faults},
             {"complete", scope.end == Scope::End::reached},
             {"operations", scope.operations},
             {"folded_polls", scope.folded_polls},
             {"kinds", json_list(scope.kinds, kind_json)},
+            {"left_out", json_list(variants_left_out(story, scope.kinds), kind_json)},
+            {"challenge", scope.challenge.empty() ? Json() : Json(scope.challenge)},
             {"singles", scope.singles},
             {"singles_tried", scope.singles_tried},
             {"overlaps_tried", scope.overlaps_tried},
@@ -84,6 +86,7 @@ Json explored_promise_json(const ExploredPromise& promise) {
               {"violated", promise.violated},
               {"vacuous", promise.vacuous},
               {"inconclusive", promise.inconclusive}}},
+            {"tested", promise.tested},
             {"excused", promise.excused},
             {"first_violating_attempt", promise.first ? Json(promise.first->attempt) : Json()}};
 }
@@ -112,7 +115,7 @@ std::string exploration_document(const Explored& explored,
                      {"fingerprint", fingerprint_text(result.fingerprint)},
                      {"distinct_behaviours", result.distinct_behaviours()},
                      {"new_behaviours_in_last_tenth", result.new_of_late()},
-                     {"scope", scope_json(result.scope)}};
+                     {"scope", scope_json(explored.story, result.scope)}};
     if (result.behaviour_weight > 1) document.add("behaviours_are_estimated", true);
     if (result.scope.priorities.depth > 0)
         document.add("priorities", priorities_json(result.scope.priorities));
@@ -129,8 +132,9 @@ std::string exploration_document(const Explored& explored,
         const auto path_of = [](const scenarios::CoveragePoint& point) { return Json(point.path); };
         document.add("unreached",
                      json_list(unreached_points(explored.story, result.coverage), path_of));
-        document.add("notes", judgement.notes);
     }
+    if (!result.coverage.trials.empty() || !judgement.notes.empty())
+        document.add("notes", judgement.notes);
     document.add("breaches", json_list(breaches, breach_json));
     return json_text(document);
 }

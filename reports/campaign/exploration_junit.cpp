@@ -59,7 +59,7 @@ JunitSuite explored_suite(const ExploredStory& story) {
             explored_case(story, fmt::format("{} {}", promise.name, verb), promise.name);
         // A promise that the story requires only by default may go untested without an error. Mark
         // it as skipped, not as passed.
-        if (test.outcome == JunitCase::Outcome::passed && promise.held + promise.violated == 0) {
+        if (test.outcome == JunitCase::Outcome::passed && promise.tested == 0) {
             test.outcome = JunitCase::Outcome::skipped;
             test.message = "no trial tested it";
         }

@@ -25,20 +25,24 @@ using scenarios::Tally;
 using scenarios::Tried;
 using scenarios::Victim;
 
-/// Nothing where all kinds were tried that mean something to the system.
+std::string names_of(const std::vector<scenarios::FaultVariant>& kinds) {
+    std::vector<std::string_view> names;
+    names.reserve(kinds.size());
+    for (const scenarios::FaultVariant kind : kinds) names.push_back(scenarios::info_of(kind).name);
+    return scenarios::json::joined(names, ", ");
+}
+
+/// Names the kinds that were left out, or those that were tried if the user has chosen only a few.
+/// Empty if all were tried that mean something to the system.
 std::string kinds_text(const Explored& explored) {
     const std::vector<scenarios::FaultVariant>& kinds = explored.result.scope.kinds;
-    const std::vector<scenarios::FaultVariant> all = scenarios::variants_of(explored.story);
-    std::vector<std::string_view> tried;
-    std::vector<std::string_view> left_out;
-    for (const scenarios::FaultVariant kind : kinds) tried.push_back(scenarios::info_of(kind).name);
-    for (const scenarios::FaultVariant kind : all)
-        if (std::ranges::count(kinds, kind) == 0) left_out.push_back(scenarios::info_of(kind).name);
+    const std::vector<scenarios::FaultVariant> left_out = variants_left_out(explored.story, kinds);
     if (left_out.empty()) return {};
-    const bool names_tried = tried.size() <= left_out.size();
-    return fmt::format(" of {} of {} ({}{})", kinds.size(), counted(all.size(), "kind"),
-                       names_tried ? "" : "all but ",
-                       scenarios::json::joined(names_tried ? tried : left_out, ", "));
+    const bool names_tried =
+        explored.faults == scenarios::FaultChoice::narrowed && kinds.size() <= left_out.size();
+    return fmt::format(" of {} of {} ({})", kinds.size(),
+                       counted(kinds.size() + left_out.size(), "kind"),
+                       names_tried ? names_of(kinds) : "all but " + names_of(left_out));
 }
 
 std::string singles_sentence(const Explored& explored) {
@@ -133,6 +137,8 @@ std::vector<Fact> scope_facts(const Explored& explored) {
                      counted(scope.operations, "operation"), grouped(scope.folded_polls)),
          true},
         {"faults", singles_sentence(explored)}};
+    if (!scope.challenge.empty())
+        facts.push_back({"challenge", "the faults were also tried with " + scope.challenge});
     if (const std::string kinds = breaking_kinds(result); !kinds.empty())
         facts.push_back({"broken by", kinds});
     if (scope.overlaps == 0U)
@@ -275,7 +281,7 @@ std::string held_promises(const Explored& explored) {
     if (explored.result.scope.is_baseline_broken) return {};
     std::vector<std::string_view> names;
     for (const ExploredPromise& promise : explored.result.promises)
-        if (promise.expected == Expected::holds && promise.violated == 0 && promise.held > 0)
+        if (promise.expected == Expected::holds && promise.violated == 0 && promise.tested > 0)
             names.push_back(promise.name);
     std::ranges::stable_partition(
         names, [&](std::string_view name) { return !system_of(explored.story).is_implied(name); });
@@ -306,6 +312,10 @@ std::vector<Fact> facts_of(const Explored& explored) {
     if (explored.result.scope.is_baseline_broken)
         return {{"faults", "no fault was tried, because the story fails without one"}};
     std::vector<Fact> facts = scope_facts(explored);
+    // The line about single faults has these names already.
+    if (const Scope& scope = explored.result.scope; !scope.kinds.empty() && scope.operations == 0)
+        if (const std::string kinds = kinds_text(explored); !kinds.empty())
+            facts.push_back({"faults", "single faults" + kinds + " were chosen"});
     if (!explored.result.coverage.trials.empty()) facts.push_back(coverage_fact(explored.result));
     facts.push_back(behaviours_fact(explored.result));
     facts.push_back(paths_fact(explored.result));

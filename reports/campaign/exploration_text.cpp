@@ -48,7 +48,7 @@ std::optional<std::string> own_promises_sentence(const Explored& explored) {
         if (promise.expected != scenarios::Expected::holds) continue;
         if (system_of(explored.story).is_implied(promise.name))
             has_implied_broken |= promise.violated > 0;
-        else if (promise.violated > 0 || promise.held == 0)
+        else if (promise.violated > 0 || promise.tested == 0)
             return {};
         else
             own.push_back(promise.name);
@@ -96,10 +96,13 @@ std::string notes_text(const Explored& explored, const Look& look) {
     return text;
 }
 
-std::string unrequired_text(const Explored& explored, const Look& look) {
+/// Names the promises that broke although the story does not require them. A summary leaves out
+/// those that a correct system breaks too.
+std::string unrequired_text(const Explored& explored, Verbosity verbosity, const Look& look) {
     std::vector<std::string_view> names;
     for (const scenarios::ExploredPromise& promise : explored.result.promises)
-        if (promise.expected == scenarios::Expected::nothing && promise.violated > 0)
+        if (promise.expected == scenarios::Expected::nothing && promise.violated > 0 &&
+            (verbosity == Verbosity::verbose || !is_a_cost(explored.story, promise.name)))
             names.push_back(promise.name);
     if (names.empty()) return {};
     return fact_text(
@@ -142,7 +145,7 @@ std::string exploration_summary(const Explored& explored,
     }
     if (const std::string held = held_promises(explored); !held.empty())
         text += fact_text({"held", held}, narrower);
-    text += notes_text(explored, narrower);
+    text += unrequired_text(explored, Verbosity::normal, narrower) + notes_text(explored, narrower);
     for (const Fact& fact : facts_of(explored))
         if (!fact.is_detail) text += fact_text(fact, narrower);
     return text + fact_text({"ran", totals_text(explored) + "; --verbose shows more"}, narrower) +
@@ -156,7 +159,7 @@ std::string exploration_text(const Explored& explored,
     text += fact_text({"story", fmt::format("{}: {}", explored.story.name, explored.story.story)},
                       look);
     for (const Fact& fact : facts_of(explored)) text += fact_text(fact, look);
-    text += unrequired_text(explored, look) + notes_text(explored, look) + "\n";
+    text += unrequired_text(explored, Verbosity::verbose, look) + notes_text(explored, look) + "\n";
     for (const TitledTable& table : tables_of(result)) text += table.text(look);
     return text + promises_table(result).render(look) + "\n" + totals_text(explored) + "\n" +
            outcome_word(explored.judgement, look) + "\n";

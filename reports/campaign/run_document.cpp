@@ -43,6 +43,7 @@ Json promise_json(const PromiseResult& promise) {
               {"violated", promise.violated},
               {"vacuous", promise.vacuous},
               {"inconclusive", promise.inconclusive}}},
+            {"tested", promise.tested},
             {"excused", promise.excused},
             {"first_violating_seed", promise.first_violating_seed}};
 }

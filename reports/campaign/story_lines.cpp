@@ -46,7 +46,7 @@ std::string expected_text(const StoryResult& result) {
     std::vector<std::string> texts;
     std::uint64_t held = 0;
     for (const PromiseResult& promise : result.promises) {
-        if (promise.expected == Expected::holds && promise.held > 0) ++held;
+        if (promise.expected == Expected::holds && promise.tested > promise.violated) ++held;
         if (promise.expected == Expected::breaks)
             texts.push_back(
                 fmt::format("{} breaks {}/{}", promise.name, promise.violated, result.seeds));

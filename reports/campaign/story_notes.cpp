@@ -6,7 +6,6 @@
 #include <map>
 #include <ranges>
 
-#include "explore/search/unlisted_promise.h"
 #include "explore/trial/knobs.h"
 #include "reports/steps/faults.h"
 #include "reports/text/words.h"
@@ -98,7 +97,7 @@ std::vector<std::string> promise_notes(const Scenario& story, const StoryResult&
     std::vector<std::string_view> untested;
     for (const PromiseResult& promise : result.promises)
         if (promise.violated == 0 && promise.expected == Expected::holds)
-            (promise.held > 0 ? held : untested).push_back(promise.name);
+            (promise.tested > 0 ? held : untested).push_back(promise.name);
     std::vector<std::string> notes;
     add_list(notes, "broken on purpose", broken_on_purpose(result));
     add_list(notes, "held", held);
@@ -124,9 +123,7 @@ std::vector<std::string> notes_of(const Scenario& story, const StoryResult& resu
     }
     std::vector<std::string> broken;
     for (const PromiseResult& promise : result.promises)
-        if (auto note = unlisted_promise_note(story, promise.name, promise.violated, result.seeds))
-            notes.push_back(*std::move(note));
-        else if (promise.expected == Expected::nothing && promise.violated > 0 && !promise.is_cost)
+        if (promise.expected == Expected::nothing && promise.violated > 0 && !promise.is_cost)
             broken.push_back(fmt::format("{} {}/{}", promise.name, promise.violated, result.seeds));
     add_list(notes, "not required, but broke", broken);
     const properties::Outcomes& outcomes = result.outcomes;

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "explore/search/unlisted_promise.h"
 #include "reports/campaign/suite.h"
 #include "reports/exports/github_text.h"
 #include "reports/text/words.h"
@@ -40,17 +39,6 @@ std::string totals_text(const Suite& suite) {
 
 std::string seed_text(const Finding& finding) {
     return finding.seed ? fmt::format(", seed {}", *finding.seed) : std::string();
-}
-
-/// The declared promises that broke in stories whose `expect` leaves them out.
-std::vector<std::string> unlisted_promises(const Suite& suite) {
-    std::vector<std::string> notes;
-    for (const StoryReport& each : suite.stories)
-        for (const scenarios::PromiseResult& promise : each.result.promises)
-            if (const auto note = unlisted_promise_note(each.story, promise.name, promise.violated,
-                                                        each.result.seeds))
-                notes.push_back(each.result.name + ": " + *note);
-    return notes;
 }
 
 // ------------------------------------------------------------------ summary
@@ -121,8 +109,6 @@ std::string annotations_of(std::string_view kind, const std::vector<const StoryR
 std::string suite_summary(const Suite& suite) {
     std::string text = fmt::format("## {}\n", markdown_text(totals_text(suite)));
     if (suite.bugs != nullptr) text += bugs_line(*suite.bugs);
-    for (const std::string& note : unlisted_promises(suite))
-        if (text.size() < most_bytes / 2) text += fmt::format("\n{}\n", markdown_text(note));
     const std::string end = "\n### Run it again\n\n" + markdown_code({suite.command});
     std::size_t left_out = 0;
     for (const StoryReport* const story : unexpected(suite)) {

@@ -93,7 +93,8 @@ std::string sentence(const SurpriseReport& surprise, const StoryResult& result,
     case Surprise::total_differs:
         return fmt::format("the total of {} differs: {}", surprise.name, surprise.detail);
     case Surprise::promise_vacuous:
-        return fmt::format("{} should hold, but was tested in none of {}", surprise.name, seeds);
+        return fmt::format("{} should hold, but was tested in none of {}{}", surprise.name, seeds,
+                           surprise.detail.empty() ? "" : ": " + surprise.detail);
     case Surprise::path_unreached:
         return fmt::format("the rare path {} was not reached in {}", surprise.name, seeds);
     case Surprise::no_fault_struck:

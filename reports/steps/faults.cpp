@@ -118,6 +118,12 @@ std::string fault_time_text(const Fault& fault) {
 }
 
 std::string fault_text(const Fault& fault) {
+    if (scenarios::is_giving_up(fault)) {
+        const auto& step = std::get<AtStep>(fault.when);
+        return fmt::format("after {} failed request for {}: the user gives up",
+                           step.occurrence == 1 ? "a" : "the " + ordinal(step.occurrence),
+                           step.subject);
+    }
     const std::string whom = fault.target.empty() ? "that process" : fault.target;
     return fault_time_text(fault) + ": " + std::visit(WhatText{fault, whom}, fault.what);
 }

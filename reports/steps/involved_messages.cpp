@@ -74,14 +74,19 @@ std::vector<Subject> found_before(const Recording& recording, StepNumber miss) {
 
 }  // namespace
 
+void InvolvedMessages::add(const Recording& recording, Subject message) {
+    if (model::is_run(message) && all.size() < most_messages)
+        all.insert(recording.message_of(message));
+}
+
 HeldMessages held_at_crashes(const Recording& recording) {
     HeldMessages all;
     std::map<sim::NodeId, std::set<Subject>> held;
     for (const Step& step : recording.steps) {
         if (step.as<sim::Crashed>() != nullptr)
             all[step.number] = std::exchange(held[step.actor], {});
-        if (!model::is_run(step.subject)) continue;
-        const Subject message = recording.message_of(step.subject);
+        if (!model::is_run(recording.owner_of(step))) continue;
+        const Subject message = recording.message_of(recording.owner_of(step));
         const model::StepInfo& info = info_of(recording, step);
         if (step.as<sim::Cut>() != nullptr)
             all[step.cause].insert(message);
@@ -130,10 +135,7 @@ InvolvedMessages involved_messages(const Recording& recording, const properties:
     const Subject own = recording.message_of(message_behind(recording, verdict));
     if (own != Subject::none) involved.main.insert(own);
     involved.all = involved.main;
-    const auto add = [&](Subject other) {
-        if (model::is_run(other) && involved.all.size() < most_messages)
-            involved.all.insert(recording.message_of(other));
-    };
+    const auto add = [&](Subject other) { involved.add(recording, other); };
     const auto is_main = [&](Subject subject) {
         return involved.main.contains(recording.message_of(subject));
     };

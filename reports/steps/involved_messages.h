@@ -19,6 +19,9 @@ struct InvolvedMessages {
     std::set<sim::Subject> main;
     /// The `main` messages, plus the few on which their steps depend.
     std::set<sim::Subject> all;
+
+    /// Adds a message to `all`, unless that has as many as a reader can follow.
+    void add(const model::Recording& recording, sim::Subject message);
 };
 
 /// Finds the messages that are involved in a violation. Only steps up to `horizon` count. `needed`

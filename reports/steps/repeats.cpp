@@ -62,8 +62,8 @@ Identity identity_of(const Recording& recording, const Step& step) {
         .words = without_counters(has_varying_words ? line.who + line.what : context.sentence())};
     // A crash has no message of its own, so take the message from its cause.
     const Step* const cause = recording.find(step.cause);
-    if (model::is_run(step.subject))
-        identity.message = step.subject;
+    if (const sim::Subject owner = recording.owner_of(step); model::is_run(owner))
+        identity.message = owner;
     else if (step.as<sim::Crashed>() != nullptr && cause != nullptr &&
              model::is_run(cause->subject))
         identity.message = cause->subject;

@@ -86,6 +86,9 @@ StepNumber first_effect(const Recording& recording, std::uint32_t fault) {
 }
 
 const Step* request_behind(const Recording& recording, const Step& step) {
+    if (const auto remark = recording.remarks.find(step.number);
+        remark != recording.remarks.end() && remark->second.request != sim::no_step)
+        return recording.find(remark->second.request);
     const auto is_of_engine = [](const Step& each) { return each.kind < sim::first_free_kind; };
     // One request can have several effects at once, and each is recorded as the cause of the next.
     const Step* cause = recording.find(step.cause);

@@ -53,18 +53,44 @@ const HandlerLine* statement_behind(const Recording& recording, const Step& row,
     return nullptr;
 }
 
+/// Names the message that the step's process is handling, if the step's own values do not.
+std::string handling_text(const Recording& recording, const Step& step) {
+    const sim::Subject owner = recording.owner_of(step);
+    return owner == step.subject ? "" : " while it handles " + recording.text(owner);
+}
+
+/// A clause that says that the client of this step had stopped waiting for it, if that is so.
+std::string late_text(const Recording& recording, const Step& step) {
+    const Step* const request = request_behind(recording, step);
+    if (request == nullptr) return {};
+    const auto& sent = *request->as<sim::Sent>();
+    for (sim::StepNumber number = request->number; number < step.number; ++number) {
+        const Step& each = *recording.find(number);
+        if (const auto* const lost = each.as<sim::Lost>();
+            lost != nullptr && lost->reason == sim::LossReason::deadline &&
+            each.subject == request->subject && lost->operation == sent.operation &&
+            lost->occurrence == sent.occurrence)
+            return fmt::format("; {} sent this request {} earlier, and it has timed out",
+                               recording.text(request->actor), length_text(step.at - request->at));
+    }
+    return {};
+}
+
 /// If a server executes this step for a client, names the request: `billing-1 runs 'call card'`.
 std::optional<std::string> requester_text(const Recording& recording, const Step& step) {
     const Step* const request = request_behind(recording, step);
-    if (request == nullptr || !model::is_run(request->subject) ||
-        info_of(recording, step).meaning == Meaning::delivered)
-        return {};
+    if (request == nullptr || info_of(recording, step).meaning == Meaning::delivered) return {};
+    // A row change always names its writer, because its own sentence names only the database.
+    const auto remark = recording.remarks.find(step.number);
+    const bool is_row = remark != recording.remarks.end() && remark->second.request != sim::no_step;
+    if (!is_row && !model::is_run(request->subject)) return {};
     const std::string_view sender = recording.text(request->actor);
     const std::string& operation = recording.operations[request->as<sim::Sent>()->operation];
     if (recording.handler_lines.empty())
         return step.actor == request->actor
                    ? std::nullopt
-                   : std::optional(fmt::format("{} sends {}", sender, operation));
+                   : std::optional(fmt::format("{} sends {}{}", sender, operation,
+                                               handling_text(recording, step)));
     if (operation == "COMMIT")
         if (const HandlerLine* const statement = statement_behind(recording, step, *request))
             return fmt::format("{} commits its {}", sender, quoted(*statement));
@@ -90,6 +116,7 @@ std::string wait_text(const Recording& recording, const Step& delivery) {
         if (const Step& step = *recording.find(number);
             step.actor == delivery.actor && info_of(recording, step).meaning == Meaning::settled)
             others.insert(step.subject);
+    others.erase(delivery.subject);
     if (others.empty()) return {};
     return fmt::format("; it has waited {}, in which {} finished {}",
                        length_text(delivery.at - publish->at), recording.text(delivery.actor),
@@ -147,9 +174,15 @@ std::string step_sentence(const Recording& recording, const Step& step) {
     std::string text = model::StepContext{recording, step}.sentence();
     const std::string actor = fmt::format("{} ", recording.text(step.actor));
     if (const auto requester = requester_text(recording, step))
-        return *requester + (requester->starts_with(actor) && text.starts_with(actor)
-                                 ? ", and " + text.substr(actor.size())
-                                 : ": " + text);
+        return *requester +
+               (requester->starts_with(actor) && text.starts_with(actor)
+                    ? ", and " + text.substr(actor.size())
+                    : ": " + text) +
+               late_text(recording, step);
+    if (const std::string handling = handling_text(recording, step); !handling.empty())
+        text = text.starts_with(actor) ? fmt::format("{},{}, {}", recording.text(step.actor),
+                                                     handling, text.substr(actor.size()))
+                                       : text + ',' + handling;
     if (meaning == Meaning::delivered) return text + wait_text(recording, step);
     if (step.as<model::WorkStarted>() != nullptr) return work_sentence(recording, step, text);
     if (!recording.handler_lines.empty() && recording.role(step.actor) == model::Role::user &&

@@ -12,6 +12,7 @@
 #include "reports/steps/involved_messages.h"
 #include "reports/steps/step_causes.h"
 #include "reports/steps/step_sentences.h"
+#include "reports/steps/writes_read.h"
 #include "sim/happenings.h"
 
 namespace redeliver::reports {
@@ -49,6 +50,7 @@ public:
         if (const auto found = recording.counted.find(broken.name);
             found != recording.counted.end())
             counted_ = found->second;
+        add_writes_read();
         for (const Step& step : recording.steps)
             if (is_involved(step) && executed_at(recording, step).number <= horizon_)
                 steps_of_messages_.push_back(&step);
@@ -67,6 +69,7 @@ public:
         add_dependencies();
         drop_echoes();
         add_windows();
+        unfold_needed_attempts();
         std::vector<ChainLink> chain = fold_repeats(recording_, chosen_, kept_apart_);
         shorten(chain);
         return chain;
@@ -83,7 +86,8 @@ private:
         const auto is_among = [&](sim::Subject subject) {
             return messages.contains(recording_.message_of(subject));
         };
-        return is_among(step.subject) || std::ranges::any_of(remark_on(step).found, is_among);
+        return is_among(step.subject) || is_among(recording_.owner_of(step)) ||
+               std::ranges::any_of(remark_on(step).found, is_among);
     }
     bool is_involved(const Step& step) const { return is_about(messages_.all, step); }
     bool is_main(const Step& step) const { return is_about(messages_.main, step); }
@@ -147,6 +151,62 @@ private:
              earlier = recording_.find(earlier->number - 1))
             if (earlier->as<sim::Crashed>() != nullptr && earlier->actor == step.actor) return true;
         return false;
+    }
+
+    /// A promise that is written as code counts no steps. So it starts from the writes to what it
+    /// has read, and involves their messages and their causes.
+    void add_writes_read() {
+        const std::vector<StepNumber> writes =
+            writes_read(recording_, counted_, verdict_.subject, horizon_, clues_.messages);
+        for (const StepNumber number : writes | std::views::reverse) {
+            keep_apart(number);
+            ancestry_.merge(ancestry(recording_, {.step = number}));
+            messages_.add(recording_, recording_.owner_of(*recording_.find(number)));
+        }
+    }
+
+    /// The node that has taken the step, or has sent the request that a server executes in it.
+    sim::NodeId performer_of(const Step& step) const {
+        const Step* const request = request_behind(recording_, step);
+        return (request == nullptr ? step : *request).actor;
+    }
+
+    /// Gives a line of its own to each step of the attempts that led to the last two counted
+    /// effects. Earlier attempts may look the same, but these are the ones that the violation
+    /// needs. The same goes for the write that each of their writes replaces.
+    void unfold_needed_attempts() {
+        std::vector<StepNumber> effects;
+        for (const StepNumber number : chosen_ | std::views::reverse)
+            if (effects.size() < 2 && counted_.steps.contains(number) &&
+                is_main(*recording_.find(number)))
+                effects.push_back(number);
+        std::set<StepNumber> needed;
+        for (const StepNumber effect : effects) {
+            const Step& last = *recording_.find(effect);
+            const sim::NodeId performer = performer_of(last);
+            for (const StepNumber number : chosen_ | std::views::reverse) {
+                const Step& step = *recording_.find(number);
+                if (number > effect || performer_of(step) != performer ||
+                    !is_about({recording_.message_of(recording_.owner_of(last))}, step))
+                    continue;
+                needed.insert(number);
+                if (info_of(recording_, step).meaning == Meaning::delivered ||
+                    !remark_on(step).found.empty() ||
+                    recording_.role(performer) != model::Role::actor ||
+                    needed.size() >= preferred_chain_length / 2)
+                    break;
+            }
+        }
+        for (const StepNumber number : needed) {
+            kept_apart_.insert(number);
+            const std::string& place = remark_on(*recording_.find(number)).place;
+            for (const StepNumber earlier : chosen_ | std::views::reverse)
+                if (earlier < number && !place.empty() &&
+                    remark_on(*recording_.find(earlier)).place == place) {
+                    kept_apart_.insert(earlier);
+                    break;
+                }
+        }
     }
 
     void add_steps_of_messages() {

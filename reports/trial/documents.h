@@ -20,7 +20,8 @@ namespace redeliver::reports {
 /// `replay --json`: the trial, every step with its edges and its words, verdicts, totals.
 /// `divergence` is of a case that was replayed: where it first differs, if it does.
 std::string replay_document(const Trial& trial,
-                            const std::optional<scenarios::Divergence>& divergence);
+                            const std::optional<scenarios::Divergence>& divergence,
+                            std::optional<sim::Instant> old_end = {});
 
 /// `replay --at STEP --json`: the tables after the step, with what it changed.
 std::string state_document(const scenarios::StateChange& change);

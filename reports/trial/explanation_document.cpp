@@ -121,6 +121,8 @@ Json variation_json(const ExplainedCase& explained, const Variation& variation) 
                   {"beyond_deadline", proof.beyond_deadline},
                   {"still_broken_by",
                    proof.still_broken_by ? Json(fault_text(*proof.still_broken_by)) : Json()},
+                  {"broken_with_workers",
+                   proof.broken_with_workers ? Json(*proof.broken_with_workers) : Json()},
                   {"longest_outage_us",
                    proof.longest_outage ? Json(proof.longest_outage->count()) : Json()}});
     add_command(json, explained, [&] { return replay_with(explained, variation); });

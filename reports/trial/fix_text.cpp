@@ -53,6 +53,9 @@ std::string limits_text(const scenarios::Variation& change) {
     if (proof.still_broken_by)
         text += "; no fix, because one fault still breaks the promise (" +
                 fault_text(*proof.still_broken_by) + ")";
+    if (proof.broken_with_workers)
+        text += "; no fix, because the promise still breaks with " +
+                counted(*proof.broken_with_workers, "worker");
     if (!change.harm.empty()) text += "; no fix, because it does harm: " + change.harm;
     if (!proof.newly_broken.empty()) text += "; but one fault then breaks " + proof.newly_broken;
     return text;

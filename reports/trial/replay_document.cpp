@@ -88,7 +88,8 @@ Json row_json(const StateTable& table, const StateRow& row) {
 }  // namespace
 
 std::string replay_document(const Trial& trial,
-                            const std::optional<scenarios::Divergence>& divergence) {
+                            const std::optional<scenarios::Divergence>& divergence,
+                            std::optional<sim::Instant> old_end) {
     const auto& result = trial.result;
     const Judgement judgement = judge(trial);
     Json faults = Json::list();
@@ -109,6 +110,7 @@ std::string replay_document(const Trial& trial,
                       {"complaints", judgement.complaints},
                       {"fingerprint", fingerprint_text(result.fingerprint)},
                       {"diverges", divergence_json(divergence)},
+                      {"end_moved_from_us", old_end ? Json(microseconds(*old_end)) : Json()},
                       {"ending", document_word(result.ending)},
                       {"end_us", microseconds(result.end)},
                       {"faults", faults},

@@ -237,6 +237,9 @@ public:
     std::vector<std::string> smaller(const Scenario& scenario) const override {
         return small_chat(scenario);
     }
+    std::vector<std::string> worker_settings(const Scenario&) const override {
+        return {"worker.count"};
+    }
     std::vector<ActorGroup> actor_groups(const Scenario& scenario,
                                          const Plan& plan) const override {
         return actors_of_chat(scenario.system, plan);

@@ -187,6 +187,7 @@ DatabaseClient Database::client(Duration timeout) {
 SqlAnswer Database::committed(std::string_view table) const {
     const auto id = server_->tables().schema.find_table(table);
     if (!id) throw std::logic_error(fmt::format("the database has no table '{}'", table));
+    server_->system_context().promises().note_read(table);
     SqlAnswer answer;
     for (const database::Column& column : server_->tables().schema.tables[index(*id)].columns)
         answer.columns.push_back(column.name);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "model/operations.h"
+#include "model/subjects.h"
 #include "scenarios/own/system_context.h"
 #include "scenarios/story/node_names.h"
 #include "sim/overloaded.h"
@@ -83,13 +84,15 @@ void DatabaseServer::report(const database::Event& event) {
     std::visit(
         sim::overloaded{
             [&](const database::RowInserted& inserted) {
-                note(RowChange::inserted, inserted.table, inserted.row);
+                note(RowChange::inserted, inserted.table, inserted.row,
+                     session(inserted.session).sent);
             },
             [&](const database::RowUpdated& updated) {
-                note(RowChange::updated, updated.table, updated.after);
+                note(RowChange::updated, updated.table, updated.after,
+                     session(updated.session).sent);
             },
             [&](const database::RowDeleted& deleted) {
-                note(RowChange::deleted, deleted.table, deleted.row);
+                note(RowChange::deleted, deleted.table, deleted.row, session(deleted.session).sent);
             },
             [&](const database::Forgotten& forgotten) { forget(forgotten); },
             [&](const database::RolledBack& rolled_back) { report_rollback(rolled_back); },
@@ -103,7 +106,17 @@ void DatabaseServer::forget(const database::Forgotten& forgotten) {
          forgotten.kept);
 }
 
-void DatabaseServer::note(RowChange change, database::TableId id, database::RowView row) {
+std::string DatabaseServer::place_of(std::size_t table, database::RowView row) const {
+    const database::Table& of = tables().schema.tables[table];
+    if (of.unique_keys.empty()) return of.name + ' ' + column_text(row.front());
+    std::string place = of.name;
+    for (const database::ColumnId column : of.unique_keys.front().columns)
+        place += ' ' + column_text(row[index(column)]);
+    return place;
+}
+
+void DatabaseServer::note(RowChange change, database::TableId id, database::RowView row,
+                          sim::StepNumber request) {
     const std::optional<sim::Subject> message = message_in(row);
     // In a system that does not use System::workload, `World::subject` is called with the first
     // field even if a message was found. Trial fingerprints depend on that.
@@ -118,10 +131,17 @@ void DatabaseServer::note(RowChange change, database::TableId id, database::RowV
     if (model::Recording* const recording = system_context_.annotated()) {
         using Access = model::Recording::Remark::Access;
         model::Recording::Remark& remark = recording->remarks[number];
+        remark.place = place_of(index(id), row);
+        remark.request = request;
+        if (const sim::Step* const sent = recording->find(request))
+            if (const sim::Subject owner = recording->owner_of(*sent);
+                model::is_run(owner) && owner != about)
+                remark.handles = owner;
+        const bool is_named = remark.handles == sim::Subject::none;
         if (!step)
             remark.sentence = row_sentence({.who = world().node(node()).spec.name,
                                             .what = std::string(world().names().text(text.what)),
-                                            .about = world().text(about),
+                                            .about = is_named ? world().text(about) : "",
                                             .detail = std::string(world().names().text(text.how))});
         remark.table = tables().schema.tables[index(id)].name;
         remark.access = change == RowChange::deleted || change == RowChange::lost

@@ -46,7 +46,11 @@ private:
                           const model::database::Value& value) const override;
     void report(const model::database::Event& event) override;
     void forget(const model::database::Forgotten& forgotten);
-    void note(RowChange change, model::database::TableId id, model::database::RowView row);
+    /// `request` is the step that sent the statement or commit, if a client has made the change.
+    void note(RowChange change, model::database::TableId id, model::database::RowView row,
+              sim::StepNumber request = sim::no_step);
+    /// A text that identifies the row: its table, and its first unique key or else its first field.
+    std::string place_of(std::size_t table, model::database::RowView row) const;
     /// The title of a row change in timelines, such as `deleted row in payments`.
     sim::Name title(RowChange change, std::size_t table);
     /// Packs the row into a step. Returns nothing if it does not fit.

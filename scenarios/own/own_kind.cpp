@@ -232,6 +232,13 @@ std::vector<std::string> OwnKind::ignored_keys(const Scenario& scenario) const {
     return keys;
 }
 
+std::vector<std::string> OwnKind::worker_settings(const Scenario& scenario) const {
+    const std::optional<scenarios::Capacity> workers = capacity(scenario);
+    if (!workers || !std::ranges::contains(settings_, workers->setting, &scenarios::Setting::path))
+        return {};
+    return {workers->setting};
+}
+
 std::unique_ptr<properties::StrainMeter> OwnKind::make_meter() const {
     // Use the partition meter only with Kafka: a user's own broker or store may reuse Kafka's step
     // kind numbers.
@@ -307,7 +314,7 @@ std::uint64_t OwnKind::event_limit(const Scenario& scenario, const scenarios::Pl
     };
     if (std::ranges::none_of(usual_.parts, has_background)) return limit;
     // Background traffic goes on for as long as the trial does, whatever becomes of the messages.
-    Duration busy = faults_until(scenario);
+    Duration busy = std::max(faults_until(scenario), declared(scenario.settings).last_operation);
     for (const scenarios::Message& message : plan.messages)
         busy = std::max(busy, message.at.time_since_epoch() + message.work_time.value_or(0s));
     if (!scenario.faults.until)

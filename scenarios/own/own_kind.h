@@ -93,6 +93,7 @@ public:
         const scenarios::Scenario& scenario) const override {
         return declared(scenario.settings).capacity;
     }
+    std::vector<std::string> worker_settings(const scenarios::Scenario& scenario) const override;
     std::unique_ptr<properties::StrainMeter> make_meter() const override;
     std::vector<std::string> smaller(const scenarios::Scenario& scenario) const override;
     bool runs_in_threads() const override { return traits_.runs_in_threads; }

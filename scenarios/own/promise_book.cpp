@@ -37,6 +37,30 @@ std::string noun_of(const PromiseTerms& terms) {
     return terms.event + " event";
 }
 
+/// See properties::PromiseInfo::challenge.
+std::string_view challenge_of(PromiseTerms::Wants wants) {
+    using enum PromiseTerms::Wants;
+    switch (wants) {
+    case at_most_one:
+    case between:
+        return "some message must have this effect, so send one that gets as far as the effect";
+    case at_least_one:
+    case exactly_one:
+    case in_time: return "a message must be sent, so add one to the workload";
+    case none_lost:
+    case accepted_at_least_one:
+    case accepted_exactly_one:
+        return "a message must be accepted or published, so send one that the system takes";
+    case in_order:
+    case in_sent_order: return properties::challenge_of_order;
+    case before_settling:
+        return "a consumer must acknowledge or commit a message, so send one that it can finish";
+    case deserved_dead_letters:
+        return "a broker must deliver a healthy message, so send one that is no poison";
+    }
+    return {};
+}
+
 }  // namespace
 
 std::string with_article(const std::string& noun) {
@@ -80,6 +104,7 @@ void PromiseBook::add(const PromiseTerms& terms, std::string_view counted,
         add(fmt::format("{}_{}", stem, ending), std::move(sentence), std::move(fold)).effect =
             effect;
         entries_.back().info.deadline = terms.limit;
+        entries_.back().info.challenge = challenge_of(terms.wants);
         entries_.back().is_excused = terms.is_excused;
         entries_.back().counts_arrivals = terms.limit > Duration{} || terms.wants == in_sent_order;
         audiences_[effect].entries.insert(entries_.size() - 1);
@@ -161,6 +186,7 @@ void PromiseBook::add(const PromiseTerms& terms, std::string_view counted,
         add("dead_letters_are_deserved", "Only messages that can never succeed are dead-lettered.",
             std::make_unique<properties::DeadLettersDeserved>(inputs_))
             .is_excused = terms.is_excused;
+        entries_.back().info.challenge = challenge_of(terms.wants);
     }
 }
 
@@ -186,24 +212,37 @@ void PromiseBook::add(properties::PromiseInfo info, std::unique_ptr<DeliveryProm
     audiences_[*entry.effect].entries.insert(entries_.size() - 1);
 }
 
+PromiseBook::Entry& PromiseBook::custom(std::string name, std::string sentence, bool is_at_end) {
+    const auto known = std::ranges::find_if(entries_, [&](const Entry& each) {
+        const bool has_end = each.at_end || each.each_at_end;
+        return each.info.name == name && (has_end ? !is_at_end : !each.checks.empty());
+    });
+    if (known != entries_.end()) return *known;
+    return add(std::move(name), std::move(sentence), std::make_unique<DeliveryPromise>());
+}
+
 void PromiseBook::add(std::string name, std::string sentence, EndCheck found) {
-    add(std::move(name), std::move(sentence), std::make_unique<DeliveryPromise>()).at_end =
-        std::move(found);
+    custom(std::move(name), std::move(sentence), true).at_end = std::move(found);
 }
 
 void PromiseBook::add(std::string name, std::string sentence, MessageCheck found) {
-    add(std::move(name), std::move(sentence), std::make_unique<DeliveryPromise>()).each_at_end =
-        std::move(found);
+    custom(std::move(name), std::move(sentence), true).each_at_end = std::move(found);
+}
+
+void PromiseBook::is_tested_if(std::string_view name, std::function<bool()> was_tested) {
+    Entry& entry = *std::ranges::find(entries_.rbegin(), entries_.rend(), name,
+                                      [](const Entry& each) { return each.info.name; });
+    entry.was_tested = std::move(was_tested);
+    entry.info.challenge =
+        "its function was_tested must return true, so send the messages that it waits for";
 }
 
 void PromiseBook::add(std::string name, std::string sentence, std::string_view event,
                       EventCheck found) {
-    const auto known = std::ranges::find_if(entries_, [&](const Entry& each) {
-        return each.info.name == name && !each.checks.empty();
-    });
-    Entry& entry = known != entries_.end() ? *known
-                                           : add(std::move(name), std::move(sentence),
-                                                 std::make_unique<DeliveryPromise>());
+    Entry& entry = custom(std::move(name), std::move(sentence), false);
+    if (entry.info.challenge.empty())
+        entry.info.challenge =
+            "the system must record an event that it checks, so send a message that leads to one";
     const Channel checked = channel(event);
     entry.checks.emplace_back(checked, std::move(found));
     audiences_[checked].entries.insert(static_cast<std::size_t>(&entry - entries_.data()));
@@ -227,12 +266,23 @@ void PromiseBook::on_sent(sim::Subject message) {
     for (const Entry& entry : entries_) entry.fold->on_sent(message);
 }
 
+void PromiseBook::on_abandoned(sim::Subject message) {
+    for (const Entry& entry : entries_) entry.fold->on_abandoned(message);
+}
+
 void PromiseBook::annotate(model::Recording& recording) {
     recording_ = &recording;
-    for (const Entry& entry : entries_)
+    for (const Entry& entry : entries_) {
+        model::Recording::Counted& counted = recording.counted[std::string(entry.info.name)];
         if (entry.counts_arrivals || entry.info.needs_whole_load)
-            recording.counted[std::string(entry.info.name)].kinds =
-                sim::kinds_of<model::MessageArrived>;
+            counted.kinds = sim::kinds_of<model::MessageArrived>;
+        counted.may_read_all = entry.at_end || entry.each_at_end;
+    }
+}
+
+void PromiseBook::note_read(std::string_view table) {
+    if (recording_ != nullptr && checking_ != nullptr)
+        recording_->counted[std::string(checking_->info.name)].tables.emplace(table);
 }
 
 void PromiseBook::on_accepted(const properties::Occurrence& when) {
@@ -270,6 +320,7 @@ void PromiseBook::on_event(Channel channel, const Moment& moment, int change, co
         for (const auto& [wanted, found] : entry.checks) {
             if (wanted != channel || change < 0) continue;
             entry.fold->matters();
+            checking_ = &entry;
             if (auto evidence = found(value)) entry.fold->violate(when, *std::move(evidence));
         }
         if (entry.effect != channel) continue;
@@ -311,9 +362,11 @@ std::vector<scenarios::PromiseVerdict> PromiseBook::conclude(bool was_cut_off, b
     std::vector<scenarios::PromiseVerdict> verdicts;
     for (const Entry& entry : entries_) {
         properties::Verdict verdict = entry.fold->conclude(end, was_cut_off);
+        const bool checks_end = !was_cut_off && verdict.holds != Holds::violated;
+        checking_ = &entry;
         // An `in_the_end` check may assume that every declared message was sent, so skip it in a
         // trial that left some out or was cut off.
-        if (entry.at_end && is_complete && !was_cut_off) {
+        if (entry.at_end && is_complete && checks_end) {
             std::optional<std::string> evidence;
             try {
                 evidence = entry.at_end();
@@ -328,7 +381,7 @@ std::vector<scenarios::PromiseVerdict> PromiseBook::conclude(bool was_cut_off, b
                            .at = end.at,
                            .evidence = *evidence};
         }
-        if (entry.each_at_end && !was_cut_off) verdict = check_each(entry.each_at_end, end);
+        if (entry.each_at_end && checks_end) verdict = check_each(entry.each_at_end, end);
         if (verdict.holds == Holds::holds && entry.was_tested && !entry.was_tested())
             verdict = {.holds = Holds::vacuous};
         // An explanation starts from the last thing that happened to the message.

@@ -40,13 +40,11 @@ public:
              std::string_view event, std::function<bool(sim::Subject)> is_excused);
     void add(std::string name, std::string sentence, EndCheck found);
     void add(std::string name, std::string sentence, MessageCheck found);
-    /// Checks with the same name make up one promise.
+    /// Checks with the same name make up one promise, with at most one check at the end.
     void add(std::string name, std::string sentence, std::string_view event, EventCheck found);
-    /// The promise that was added last counts as untested (vacuous), not as held, unless
+    /// The custom promise of this name counts as untested (vacuous), not as held, unless
     /// `was_tested` returns true at the end of the trial.
-    void last_is_tested_if(std::function<bool()> was_tested) {
-        entries_.back().was_tested = std::move(was_tested);
-    }
+    void is_tested_if(std::string_view name, std::function<bool()> was_tested);
     std::vector<properties::PromiseInfo> infos() const;
 
     Channel channel(std::string_view event);
@@ -54,7 +52,11 @@ public:
     /// From now on, notes in the recording what each promise counts.
     void annotate(model::Recording& recording);
 
+    /// Notes, for explanations, that the custom check which is running has read this table.
+    void note_read(std::string_view table);
+
     void on_sent(sim::Subject message);
+    void on_abandoned(sim::Subject message);
     void on_accepted(const properties::Occurrence& when);
     void on_broker(model::Meaning meaning, const properties::Occurrence& when);
     /// Passes an event to the promises that count or check it. `change` is 1, or -1 if the event is
@@ -98,6 +100,9 @@ private:
 
     Entry& add(std::string name, std::string sentence,
                std::unique_ptr<properties::DeliveryPromise> fold);
+    /// The custom promise of this name, which is added if there is none. A promise that has a check
+    /// at the end cannot take another (`is_at_end`).
+    Entry& custom(std::string name, std::string sentence, bool is_at_end);
     /// If an `at_least_once` or `exactly_once` promise counts `effect` for every message, extends
     /// `none_lost` to the messages that never reached a broker. The report's `lost` column then
     /// counts those messages, and `none_lost` must not hold next to a nonzero count.
@@ -112,6 +117,8 @@ private:
     const sim::World& world_;
     const properties::Inputs& inputs_;
     model::Recording* recording_ = nullptr;
+    /// The promise whose custom check runs, or ran last.
+    const Entry* checking_ = nullptr;
     std::vector<Entry> entries_;
     std::deque<Audience> audiences_;  // By channel.
 };

@@ -116,9 +116,19 @@ public:
         return send(model::number(operation), system_context_.subject(about), patience, {},
                     [&](auto& commands) { commands.push_back(std::move(command)); });
     }
-    /// Runs a script on the server. The request belongs to the message that `key` names, if any.
-    Outcome<Reply> run(std::string_view operation, std::string_view key, model::Script script) {
-        return send(further(operation), message_in(system_context_, key), {}, std::move(script),
+    /// Runs a script on the server. The request belongs to the message that `name` names, if any.
+    /// `key` is what the script changes, if that is not `name`.
+    Outcome<Reply> run(std::string_view operation, std::string_view name, model::Script script,
+                       std::string_view key = {}) {
+        if (model::Recording* const recording = system_context_.annotated())
+            script = [recording, run = std::move(script),
+                      place = fmt::format("Redis {}", key.empty() ? name : key)](auto& server) {
+                auto step = static_cast<sim::StepNumber>(recording->steps.size());
+                Reply reply = run(server);
+                while (step < recording->steps.size()) recording->remarks[++step].place = place;
+                return reply;
+            };
+        return send(further(operation), message_in(system_context_, name), {}, std::move(script),
                     [](auto&) {});
     }
     template <class Write>
@@ -447,7 +457,7 @@ Outcome<bool> RedisClient::lock(const std::string& key, const std::string& owner
                         fmt::format("sets the new key {} for {}", key, owner));
         return reply;
     };
-    return outcome_of<bool>(connection_->run("SET NX", owner, script), is_ok);
+    return outcome_of<bool>(connection_->run("SET NX", owner, script, key), is_ok);
 }
 
 Outcome<bool> RedisClient::unlock(const std::string& key, const std::string& owner, Unlock when) {
@@ -461,7 +471,7 @@ Outcome<bool> RedisClient::unlock(const std::string& key, const std::string& own
                         fmt::format("deletes the key {}, which {} has set", key, *holder));
         return reply;
     };
-    return outcome_of<bool>(connection_->run("DEL", owner, script), is_positive);
+    return outcome_of<bool>(connection_->run("DEL", owner, script, key), is_positive);
 }
 
 Outcome<std::int64_t> RedisClient::increment(const std::string& key) {

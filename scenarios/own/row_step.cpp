@@ -97,7 +97,10 @@ void row_line(const model::StepContext& context, model::Line& line) {
 }
 
 std::string row_step_sentence(const model::StepContext& context) {
-    return row_sentence(context.line());
+    model::Line line = context.line();
+    // The explanation then names the message that the writer was handling.
+    if (context.recording.owner_of(context.step) != context.step.subject) line.about.clear();
+    return row_sentence(line);
 }
 
 constexpr auto steps_of_rows = std::to_array<model::StepInfo>({{.kind = RowChanged::kind,

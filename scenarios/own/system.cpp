@@ -167,6 +167,10 @@ std::optional<MessageId> System::message_named(std::string_view name) const {
     return system_context_.message(name);
 }
 
+bool System::had_fault_since(sim::Instant time) {
+    return world().injector().last_fault_end() >= time;
+}
+
 sim::WallTime System::now() { return running_process("now()").wall_now(); }
 
 void System::sleep_for(Duration time) { running_process("sleep_for()").sleep_for(time); }
@@ -204,15 +208,15 @@ void System::each_in_the_end(std::string name, std::string sentence,
 void System::in_the_end(std::string name, std::string sentence,
                         std::function<std::optional<std::string>()> found,
                         std::function<bool()> was_tested) {
-    in_the_end(std::move(name), std::move(sentence), std::move(found));
-    system_context_.promises().last_is_tested_if(std::move(was_tested));
+    in_the_end(name, std::move(sentence), std::move(found));
+    system_context_.promises().is_tested_if(name, std::move(was_tested));
 }
 
 void System::each_in_the_end(std::string name, std::string sentence,
                              std::function<std::optional<std::string>(MessageId)> found,
                              std::function<bool()> was_tested) {
-    each_in_the_end(std::move(name), std::move(sentence), std::move(found));
-    system_context_.promises().last_is_tested_if(std::move(was_tested));
+    each_in_the_end(name, std::move(sentence), std::move(found));
+    system_context_.promises().is_tested_if(name, std::move(was_tested));
 }
 
 void System::counts_as_accepted(std::string_view table) { system_context_.accept_rows(table); }

@@ -249,6 +249,10 @@ public:
     /// killer message crashes the caller.
     bool work_or_fail(MessageId message, const Distribution& time);
 
+    /// Whether an injected fault has fired or lasted at any time since `time`, which comes from
+    /// `world().now()`. Use it in a promise that excuses what a fault has caused.
+    bool had_fault_since(sim::Instant time);
+
     /// The wall clock of the caller's node. Faults can change this clock.
     static sim::WallTime now();
     static void sleep_for(Duration time);
@@ -439,7 +443,8 @@ protected:
 
     /// Adds a custom promise that is checked at every `Event`. `found` returns a description of the
     /// violation, or nothing if there is none. It can keep state in members of your system.
-    /// `sentence` states the promise in reports. Calls with the same `name` make up one promise.
+    /// `sentence` states the promise in reports. Calls with the same `name` make up one promise,
+    /// together with one check at the end of that name.
     template <class Event>
     void at_every(std::string name, std::string sentence,
                   std::function<std::optional<std::string>(const Event&)> found) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 #include <stdexcept>
 #include <utility>
@@ -82,6 +83,15 @@ SystemContext::~SystemContext() {
     std::erase(on_stage, this);
 }
 
+void SystemContext::annotate(model::Recording& recording) {
+    annotated_ = &recording;
+    recording.hidden_fields = hidden_fields_;
+    promises_.annotate(recording);
+    std::vector<model::Role> roles;
+    std::ranges::transform(declared_.members, std::back_inserter(roles), &scenarios::Member::role);
+    attribution_ = std::make_unique<Attribution>(recording, inputs_, kinds_, std::move(roles));
+}
+
 SystemContext& SystemContext::current() {
     if (being_made == nullptr)
         throw std::logic_error(
@@ -132,6 +142,7 @@ namespace {
 }  // namespace
 
 void SystemContext::run(sim::Process& self, const std::function<void()>& body) {
+    if (attribution_) attribution_->forget(self);
     const std::optional<std::string> what = exception_of(body);
     if (!what) return;
     const Moment moment = note(thrown, {}, *what);
@@ -382,6 +393,8 @@ void SystemContext::observe_work(const sim::Step& step) {
 }
 
 void SystemContext::observe(const sim::Step& step) {
+    if (attribution_) [[unlikely]]
+        attribution_->observe(step);
     if (!model::is_run(step.subject)) return;
     const model::Meaning meaning = kinds_.meaning(step.kind);
     if (retry_loops_.is_progress(step, meaning)) last_progress_ = step.at;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <functional>
 #include <map>
@@ -11,6 +12,7 @@
 #include <vector>
 
 #include "scenarios/own/arrival_feed.h"
+#include "scenarios/own/attribution.h"
 #include "scenarios/own/declared_setting.h"
 #include "scenarios/own/promise_book.h"
 #include "scenarios/own/retry_loops.h"
@@ -38,6 +40,8 @@ struct Declared {
     std::vector<std::string> operations;
     Duration longest_wait{};  ///< See System::wait_for.
     Duration work_delay{};    ///< See System::delays_work_by.
+    /// When the last action of an operator is over. A trial does not end before.
+    Duration last_operation{};
     std::optional<scenarios::Capacity> capacity;
 };
 
@@ -65,6 +69,19 @@ public:
         sim::Name type = sim::Name::none;
     };
 
+    /// Keeps the trial from settling for its lifetime. The referee takes a process that polls to be
+    /// idle, so code that may poll in the middle of a message needs this.
+    class WorkInHand {
+    public:
+        explicit WorkInHand(SystemContext& of) : count_(++of.work_in_hand_) {}
+        WorkInHand(const WorkInHand&) = delete;
+        WorkInHand& operator=(const WorkInHand&) = delete;
+        ~WorkInHand() { --count_; }
+
+    private:
+        std::uint32_t& count_;
+    };
+
     /// `known` is what the system declares under the scenario's settings. Pass null to construct
     /// the system only to collect those declarations. The scenario, the plan and `known` must
     /// outlive this object.
@@ -82,11 +99,7 @@ public:
     sim::World& world() override { return world_; }
     std::span<const model::Part* const> parts() const override { return parts_; }
 
-    void annotate(model::Recording& recording) override {
-        annotated_ = &recording;
-        recording.hidden_fields = hidden_fields_;
-        promises_.annotate(recording);
-    }
+    void annotate(model::Recording& recording) override;
 
     const Declared& declared() const { return known_ != nullptr ? *known_ : declared_; }
     bool is_declaring() const { return known_ == nullptr; }
@@ -118,6 +131,9 @@ public:
     const Distribution& distribution_of(std::string_view setting) const;
     void declare_capacity(scenarios::Capacity capacity) {
         declared_.capacity = std::move(capacity);
+    }
+    void declare_operation(Duration over_at) {
+        declared_.last_operation = std::max(declared_.last_operation, over_at);
     }
     void count_rebalances_with(std::function<std::uint64_t()> count) {
         count_rebalances_ = std::move(count);
@@ -153,7 +169,9 @@ public:
     KnownEvent& meet(const EventKind& kind);
     /// Notes that an actor claims messages once they have been idle for `patience`. OwnReferee
     /// waits for such claims before it ends the trial.
-    void note_patience(Duration patience) { claim_thresholds_.insert(patience); }
+    void note_patience(Duration patience) {
+        longest_patience_ = std::max(longest_patience_, patience);
+    }
     void add_promise(const PromiseTerms& terms);
     PromiseBook& promises() { return promises_; }
     const properties::Inputs& inputs() const { return inputs_; }
@@ -180,10 +198,8 @@ public:
     /// The time of the last step about any message. Steps of an endless retry do not count.
     sim::Instant last_progress() const { return last_progress_; }
     std::uint64_t sent() const { return has_workload() ? arrivals_.sent() : sent_; }
-    bool is_claim_threshold(Duration time) const { return claim_thresholds_.contains(time); }
-    Duration longest_patience() const {
-        return claim_thresholds_.empty() ? Duration{} : *claim_thresholds_.rbegin();
-    }
+    bool has_work_in_hand() const { return work_in_hand_ > 0; }
+    Duration longest_patience() const { return longest_patience_; }
     /// How many processes have ended with an exception.
     std::uint64_t throws() const { return throws_; }
     scenarios::Judged judge(sim::Ending ending);
@@ -243,6 +259,7 @@ private:
     Duration longest_own_work_{};
     RetryLoops retry_loops_{arrivals_, world_.injector().repair_time()};
     model::Recording* annotated_ = nullptr;
+    std::unique_ptr<Attribution> attribution_;  // Only if the trial is recorded.
     std::vector<std::string> hidden_fields_;
     std::function<std::uint64_t()> count_repeated_work_;
     std::function<std::uint64_t()> count_rebalances_;
@@ -258,7 +275,8 @@ private:
     std::uint64_t noted_ = 0;
     std::uint64_t sent_ = 0;  // Named messages only.
     std::uint64_t throws_ = 0;
-    std::set<Duration> claim_thresholds_;
+    std::uint32_t work_in_hand_ = 0;
+    Duration longest_patience_{};
     sim::Instant last_progress_{};
     enum class Work : std::uint8_t { none_or_failed, started, repeated };
     properties::MessageTable<Work> work_;

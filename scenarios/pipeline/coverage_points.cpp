@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "scenarios/pipeline/mistakes.h"
+#include "sim/words.h"
 
 namespace redeliver::pipeline {
 
@@ -106,6 +107,14 @@ private:
 
 void add_coverage_points(Design& design) {
     for (Handler& handler : design.handlers) PointWriter(design, handler).write();
+    for (Operation& operation : design.operations) {
+        operation.point = design.coverage_points.size();
+        design.coverage_points.push_back(
+            {.path = fmt::format("operations.{}", operation.index),
+             .missed = fmt::format("no message met the operation at {}; move the operation, or "
+                                   "let the workload last longer",
+                                   sim::length(operation.at))});
+    }
 }
 
 }  // namespace redeliver::pipeline

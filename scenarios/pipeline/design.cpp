@@ -10,6 +10,13 @@ std::uint32_t most_processes(const Design& design, std::size_t handler) {
     return most;
 }
 
+Duration end_of(const Design& design, const Operation& operation) {
+    if (operation.kind == Operation::Kind::scale) return operation.at + grace_period;
+    if (operation.kind != Operation::Kind::deploy) return operation.at;
+    const std::uint32_t processes = std::max(most_processes(design, operation.target), 1U);
+    return operation.at + (processes - 1) * operation.every + grace_period + operation.down;
+}
+
 std::uint32_t attempt_limit(const Design& design, const Queue& queue) {
     constexpr std::uint32_t rabbitmq_default = 21;
     constexpr std::uint32_t rocketmq_default = 17;

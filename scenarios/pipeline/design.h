@@ -1,6 +1,7 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <concepts>
 #include <cstdint>
 #include <optional>
@@ -330,7 +331,13 @@ struct Operation {
     std::uint32_t to = 0;
     Duration every{};
     Duration down{};
+    std::size_t index = 0;  ///< Its position in the story, where it need not be sorted by time.
+    /// The coverage point for a message that is handled at or after `at`.
+    PointIndex point = {};
 };
+
+/// A process that is asked to stop is killed after this time, as in Kubernetes.
+inline constexpr Duration grace_period = std::chrono::seconds{30};
 
 struct Design {
     Broker broker;
@@ -362,6 +369,9 @@ struct Design {
 
 /// The largest number of processes that this handler has during a trial, including scale-ups.
 std::uint32_t most_processes(const Design& design, std::size_t handler);
+
+/// When the operation has reached its last process, and that one has stopped or is back.
+Duration end_of(const Design& design, const Operation& operation);
 
 /// The attempts after which the broker dead-letters a message of this queue. 0 if it never does.
 std::uint32_t attempt_limit(const Design& design, const Queue& queue);

@@ -190,7 +190,7 @@ private:
         const std::string place = fmt::format("key {} in {}", key, name_);
         // Also check the updates that a failover lost: until then, other transactions could see the
         // negative counter.
-        if (promise_.kind == never_negative) return check_floor(place, updates);
+        if (promise_.kind == never_negative) return check_floor(place, messages, updates);
         std::erase_if(updates, [](const Update& each) { return each.is_lost; });
         const KeyedRow row = history_.row_of(name_, key);
         if (promise_.kind == adds) return check_counter(place, messages, updates, row);
@@ -200,7 +200,7 @@ private:
         const MessageId newest = last_needed == messages.rend() ? MessageId::none : *last_needed;
         if (updates.empty() && newest == MessageId::none) return;
         if (promise_.kind == newest_wins) {
-            if (messages.size() > 1) matters();
+            if (messages.size() > 1) matters(have_overlapped(messages));
             return check_version(place, newest, updates, row);
         }
         matters();
@@ -209,12 +209,49 @@ private:
                 fmt::format("leaves the row of {} with status {}", place, row.status));
     }
 
-    void check_floor(const std::string& place, const std::vector<Update>& updates) {
+    sim::Instant sent_at(MessageId message) const {
+        return evidence_.system_context.inputs().messages.get(message).sent_at;
+    }
+    sim::Instant last_step_at(MessageId message) const {
+        return evidence_.system_context.world().recorder().last_about(message).at;
+    }
+
+    /// Whether one of the messages was sent while the one before it was still under way.
+    bool have_overlapped(const Messages& messages) const {
+        return std::ranges::adjacent_find(messages, [&](MessageId first, MessageId second) {
+                   return sent_at(second) <= last_step_at(first);
+               }) != messages.end();
+    }
+
+    /// Whether a message still wanted an item while the counter was used up, which it is from
+    /// `updates[at]` until the next update.
+    bool has_late_buyer(const Messages& messages, const std::vector<Update>& updates,
+                        std::size_t at) const {
+        const sim::Instant until =
+            at + 1 < updates.size() ? updates[at + 1].when.at : sim::Instant::max();
+        const auto wanted = std::max(children_at(evidence_.design, name_), 1U);
+        return std::ranges::any_of(messages, [&](MessageId message) {
+            if (sent_at(message) > until || last_step_at(message) < updates[at].when.at ||
+                evidence_.system_context.inputs().messages.get(message).always_fails)
+                return false;
+            const auto takes = [&](const Update& each) {
+                return each.when.message == message && each.after.counter < each.before.counter;
+            };
+            return std::cmp_less(std::ranges::count_if(updates | std::views::take(at + 1), takes),
+                                 wanted);
+        });
+    }
+
+    void check_floor(const std::string& place, const Messages& messages,
+                     const std::vector<Update>& updates) {
+        bool has_buyer = false;
         for (std::size_t at = 0; at < updates.size(); ++at) {
             const auto& [when, before, after, is_stale, is_lost, entry] = updates[at];
-            // The promise counts as tested only when the counter gets close to zero. With plenty
-            // left, a missing check would go unnoticed.
-            if (after.counter < before.counter - after.counter || after.counter <= 0) matters();
+            // With enough left for another message, a missing check would go unnoticed.
+            if (after.counter < before.counter - after.counter || after.counter <= 0) {
+                has_buyer = has_buyer || has_late_buyer(messages, updates, at);
+                matters(has_buyer);
+            }
             if (after.counter >= 0 || after.counter >= before.counter) continue;
             const MessageId earlier = at == 0 ? when.message : updates[at - 1].when.message;
             return violate(

@@ -80,6 +80,17 @@ constexpr auto past_timer = std::to_array<model::VariantInfo>({
          }},
 });
 
+/// This fault needs a second one that fails the request, so it applies at no point by itself. See
+/// give_ups_at in explore/search/assumptions.h.
+constexpr model::VariantInfo user_gives_up = {
+    .variant = model::FaultVariant{264},
+    .victim = model::Victim::handler_step,
+    .name = "user_gives_up",
+    .heading = "gives up",
+    .says =
+        "a crash, a lost message or an error fails a user's request, and the user does not retry",
+    .applies = [](const InjectionPoint&) { return false; }};
+
 /// Describes a fault that makes a step fail. These faults are never placed at random, because a
 /// story gets random failures from `fails` and `workload.flaky`.
 template <With with, Repeat repeat>
@@ -135,6 +146,7 @@ constexpr auto faults = std::to_array<model::FaultInfo>({
     step_failure<With::no_answer, Repeat::each_try>(no_answer_each_try),
     step_failure<With::error, Repeat::each_attempt>(error_each_attempt),
     step_failure<With::no_answer, Repeat::each_attempt>(no_answer_each_attempt),
+    step_failure<With::error, Repeat::never>(user_gives_up),
     {.kind = model::FaultKind{262},
      .name = "pause_past_timer",
      .sentence = "a message is held up until the design's own timers have fired",

@@ -96,9 +96,13 @@ void History::record_effect(const Effect& effect, const own::Moment& moment) {
 void History::note_counted(const std::string& place, const own::Moment& moment) {
     model::Recording* const recording = system_context_.annotated();
     if (recording == nullptr || place.empty()) return;
-    for (const Promise& promise : design_.promises)
-        if (promise.effect.name == place || promise.other.name == place)
-            recording->counted[promise.name].steps.insert(moment.step);
+    for (const Promise& promise : design_.promises) {
+        if (promise.effect.name != place && promise.other.name != place) continue;
+        model::Recording::Counted& counted = recording->counted[promise.name];
+        counted.steps.insert(moment.step);
+        // Every earlier buyer has helped to empty the stock, so the chain shows their writes.
+        if (promise.kind == Promise::Kind::never_negative) counted.tables.insert(place);
+    }
 }
 
 void History::erase_effects(const std::string& place, MessageId message) {

@@ -162,9 +162,12 @@ Result Interpreter::handle_row(Item item, std::int64_t due, Source& source) {
 }
 
 Result Interpreter::run(const Steps& steps, bool is_error_branch) {
+    const own::SystemContext::WorkInHand in_hand(system_.system_context());
     system_.cover(steps.point);
     for (const Step& step : steps) {
         system_.cover(step.point);
+        for (const Operation& operation : system_.design.operations)
+            if (operation.at <= system_.elapsed()) system_.cover(operation.point);
         const Outcome outcome = execute_with_tries(step);
         if (outcome.result != Result::done) {
             system_.failed_steps.add();

@@ -102,7 +102,9 @@ public:
                               "on any of six brokers.",
                    .stories = scenarios::embedded_pipeline_stories(),
                    .runs_in_threads = true}),
-          design_(design) {}
+          design_(design) {
+        for (const Promise& promise : design->promises) declared_.push_back(promise.name);
+    }
 
     static const PipelineKind& read(json::Reader& system) {
         static std::mutex mutex;
@@ -134,8 +136,13 @@ public:
     }
     Duration longest_timer() const override { return pipeline::longest_timer(*design_); }
     std::vector<std::string> warnings() const override { return design_->warnings; }
-    bool is_implied(std::string_view promise) const override {
-        return find_named(design_->promises, promise) == nullptr;
+    std::span<const std::string> declared_promises() const override { return declared_; }
+    std::vector<std::string> worker_settings(const Scenario&) const override {
+        std::vector<std::string> paths;
+        for (const Handler& handler : design_->handlers)
+            if (handler.trigger != Trigger::request && handler.count > 0)
+                paths.push_back("handlers." + handler.name + ".count");
+        return paths;
     }
     std::vector<std::string> shared_operations() const override {
         std::vector<std::string> operations;
@@ -163,6 +170,7 @@ public:
 
 private:
     std::shared_ptr<const Design> design_;
+    std::vector<std::string> declared_;
 };
 
 }  // namespace

@@ -216,7 +216,11 @@ void Pipeline::remark_on_call(const Service& service, const Request& request,
                               bool has_key_expired) {
     std::string& text = last_remark(request.message)->text;
     if (request.child > 0) text += fmt::format(" (child={})", request.child);
-    if (!service.undoes.empty()) text += ", which takes back a call to " + service.undoes;
+    if (!service.undoes.empty())
+        text += std::ranges::contains(system_context().annotated()->effects[request.message],
+                                      service.undoes, &model::Recording::Effect::place)
+                    ? ", which takes back a call to " + service.undoes
+                    : ", although there is no call to " + service.undoes + " to take back";
     if (calls_.emplace(&service, Item{request.message, request.child}).second) return;
     text += " again, because ";
     if (has_key_expired)
@@ -330,7 +334,8 @@ void Pipeline::declare_times() {
     if (const Duration longest = longest_redis_delay(design);
         longest > 0s && system_context().is_declaring())
         setting("delay", longest);
-    if (!design.operations.empty()) wait += design.operations.back().at;
+    for (const Operation& each : design.operations)
+        system_context().declare_operation(end_of(design, each));
     wait_for(wait + design.user_timeout);
     delays_work_by(delay);
     constexpr std::uint32_t patience_with_errors = 10;
@@ -420,12 +425,14 @@ void Pipeline::run_user(MessageId message) {
                     model::Meaning::delivered, {world().recorder().last(), world().now(), message});
             return record_accepted(message);
         }
-        if (answer == Answer::rejected || tries == design.user_tries) {
-            not_accepted_.add();
-            return record(message, NotAccepted{});
-        }
         if (answer == Answer::failed && system_context().annotated() != nullptr)
             last_remark(message)->sentence = "the user gets an error for " + name_of(message);
+        if (answer == Answer::rejected || tries == design.user_tries ||
+            pinned_steps.stops_retry(message)) {
+            not_accepted_.add();
+            if (answer != Answer::rejected) system_context().promises().on_abandoned(message);
+            return record(message, NotAccepted{});
+        }
         remark(message, [] { return "; the user will try again"; });
         system_context().retry_loops().count_delivery(message, world().now());
         sleep_for(1s);

@@ -87,8 +87,9 @@ std::string end_sentence(const Promise& promise, const Design& design) {
     case never_with:
         return fmt::format("No message has both {} and {} in the end.", own, with_article(other));
     case ends_as:
-        return fmt::format("The row in {} of every accepted or published message ends as {}.", name,
-                           fmt::join(promise.statuses, " or "));
+        return fmt::format(
+            "Every row in {} ends as {}, and every accepted or published message has one.", name,
+            fmt::join(promise.statuses, " or "));
     case newest_wins:
         return fmt::format(
             "Each row in {} ends with the version of the newest accepted message of "
@@ -101,6 +102,21 @@ std::string end_sentence(const Promise& promise, const Design& design) {
                            !other.empty()                  ? other
                            : children_at(design, name) > 0 ? "child of an accepted message"
                                                            : "accepted message");
+    }
+}
+
+/// See properties::PromiseInfo::challenge.
+std::string_view challenge_of(const Promise& promise) {
+    switch (promise.kind) {
+    case newest_wins: return properties::challenge_of_order;
+    case never_negative:
+        return "a buyer must come after the last item, so lower the table's counter, raise "
+               "workload.runs, or lower workload.sessions";
+    case recovers:
+        return "a healthy message must arrive after the time allowed for recovery, so let the "
+               "workload last longer";
+    default:
+        return "some message must have this effect, so send one that gets as far as the effect";
     }
 }
 
@@ -128,7 +144,9 @@ void add_promise(const Promise& promise, const Evidence& evidence,
     own::PromiseBook& book = evidence.system_context.promises();
     const std::string_view name = own::forever(promise.name);
     if (is_about_state(promise))
-        return book.add({name, own::forever(end_sentence(promise, design))},
+        return book.add({.name = name,
+                         .promise = own::forever(end_sentence(promise, design)),
+                         .challenge = challenge_of(promise)},
                         make_end_state_promise(promise, evidence), {}, std::move(is_excused));
 
     own::PromiseTerms terms = terms_of(promise, design);
@@ -150,7 +168,10 @@ void add_promise(const Promise& promise, const Evidence& evidence,
         promise.from > Duration{} ? " and the overload at " + sim::length(promise.from) : "",
         promise.share == whole_share ? "all" : fmt::format("{}%", promise.share / 1e4),
         with_article(terms.noun), sim::length(promise.latest));
-    book.add({.name = name, .promise = own::forever(sentence), .needs_whole_load = true},
+    book.add({.name = name,
+              .promise = own::forever(sentence),
+              .needs_whole_load = true,
+              .challenge = challenge_of(promise)},
              std::make_unique<Recovers>(promise, evidence.system_context, noun), event, {});
 }
 

@@ -253,6 +253,8 @@ void read_operations(Section& in, Design& design) {
         in.stand_in(
             fmt::format("operations/{}", design.operations.size()), item, true,
             [&](Section& inner) { design.operations.push_back(read_operation(inner, design)); });
+    for (std::size_t index = 0; index < design.operations.size(); ++index)
+        design.operations[index].index = index;
     std::ranges::stable_sort(design.operations, {}, &Operation::at);
 }
 

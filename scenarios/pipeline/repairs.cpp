@@ -252,10 +252,7 @@ private:
     /// Proposes a pause before `nack`. An outage affects all consumers, so one repair changes them
     /// all.
     void add_pause(Duration pause, bool only_helps) {
-        scenarios::Redesign repair{
-            {},
-            fmt::format("pause before nack for {}, so that an outage does not use up the attempts",
-                        whole_seconds(pause))};
+        scenarios::Redesign repair{{}, "pause before nack for " + whole_seconds(pause)};
         repair.family = "pause";
         repair.only_retries_longer = only_helps;
         const WrittenSteps wait = one_step("pause " + whole_seconds(pause));

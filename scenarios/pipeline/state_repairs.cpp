@@ -262,7 +262,7 @@ std::vector<scenarios::Redesign> state_repairs(const Design& design) {
         add(table, &Use::locked, "lock the row of " + name + " from the read to the commit");
         add(table, &Use::claimed_first,
             fmt::format("record before acting: check and change {} in one statement before the "
-                        "call, so that a failure can skip the call",
+                        "call; a failure can then skip the call",
                         name));
         const std::size_t first_that_drops = all.size();
         if (promises(design, name, {never_negative}))

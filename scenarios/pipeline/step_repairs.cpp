@@ -170,8 +170,7 @@ public:
         };
         if (find(takes_it) < end_ || count_steps(design_, skips_a_message) == 0) return;
         add(part(at, at + 1) + part(0, at) + part(at + 1, end_),
-            fmt::format("do '{}' first, so that a change during the work gets a message of its own",
-                        words_of(steps_[at])));
+            fmt::format("do '{}' first, before the work", words_of(steps_[at])));
     }
 
     void one_transaction() {
@@ -284,8 +283,7 @@ public:
         });
         if (at + 1 >= end_ || find(Verb::begin) < at || handler_.poll.locks) return;
         const std::string says = fmt::format(
-            "record before acting, so that a failure can skip the call to {} but never repeats it",
-            steps_[at].name);
+            "record before acting; a failure can then skip the call to {}", steps_[at].name);
         const Step& next = steps_[at + 1];
         const bool is_record =
             next.verb == Verb::insert && (!has_branch(next) || only_answers(next.if_exists)) &&

@@ -28,9 +28,6 @@ struct BatchFailed {
     static constexpr std::string_view sentence = "{who} does not acknowledge {message}";
 };
 
-/// A process that is asked to stop is killed after this time, as in Kubernetes.
-constexpr Duration grace_period = 30s;
-
 class RequestSource final : public Interpreter::Source {
 public:
     RequestSource(Endpoint& api, const Endpoint::Inbox::Received& request)
@@ -190,7 +187,9 @@ void remark_on_poll(Pipeline& system, const Poll& poll, const SqlAnswer& answer)
     system.system_context().annotated()->remarks[system.world().cause()].sentence = fmt::format(
         "{} polls {}{}{}, and finds {}", sim::Process::current()->name(), poll.table,
         poll.where.empty() ? "" : " for status " + poll.where,
-        poll.older_than == 0s ? "" : " (older than " + sim::length(poll.older_than) + ")",
+        poll.older_than == 0s ? ""
+                              : " (inserted over " + sim::length(poll.older_than) +
+                                    " ago, whatever their last update)",
         found.empty() ? "no row"
                       : fmt::to_string(fmt::join(found, found.size() == 2 ? " and " : ", ")));
 }

@@ -43,6 +43,12 @@ namespace {
     return last;
 }
 
+const std::vector<std::string>& listed_to_hold(const Scenario& scenario) {
+    const Expectations& expect = scenario.expect;
+    if (!expect.holds.empty() || !expect.breaks.empty()) return expect.holds;
+    return system_of(scenario).default_promises();
+}
+
 }  // namespace
 
 // Returns the end of the period for faults: the story's own value, or else a default that is
@@ -86,10 +92,18 @@ Duration quiet_of(const Scenario& scenario) {
     return scenario.quiet > longest ? scenario.quiet : 2 * longest;
 }
 
-const std::vector<std::string>& to_hold(const Scenario& scenario) {
-    const Expectations& expect = scenario.expect;
-    if (!expect.holds.empty() || !expect.breaks.empty()) return expect.holds;
-    return system_of(scenario).default_promises();
+std::vector<std::string> to_hold(const Scenario& scenario) {
+    std::vector<std::string> all = listed_to_hold(scenario);
+    for (const std::string& promise : system_of(scenario).declared_promises())
+        if (!std::ranges::contains(all, promise) && must_hold(scenario, promise))
+            all.push_back(promise);
+    return all;
+}
+
+bool must_hold(const Scenario& scenario, std::string_view promise) {
+    return std::ranges::contains(listed_to_hold(scenario), promise) ||
+           (std::ranges::contains(system_of(scenario).declared_promises(), promise) &&
+            !std::ranges::contains(scenario.expect.breaks, promise));
 }
 
 }  // namespace redeliver::scenarios

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "model/actor_steps.h"
@@ -326,7 +327,10 @@ Duration quiet_of(const Scenario& scenario);
 Duration wait_after(const Users& users, std::uint32_t attempts);
 
 /// The promises that are to hold: those that the story lists, or the default promises of its system
-/// if it expects nothing of any promise.
-const std::vector<std::string>& to_hold(const Scenario& scenario);
+/// if it expects nothing of any promise. A promise that a pipeline declares is always among them,
+/// unless `expect.breaks` lists it.
+std::vector<std::string> to_hold(const Scenario& scenario);
+/// Whether `to_hold` has this promise.
+bool must_hold(const Scenario& scenario, std::string_view promise);
 
 }  // namespace redeliver::scenarios

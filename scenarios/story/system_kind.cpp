@@ -126,4 +126,31 @@ model::FaultLimits fault_limits(const Scenario& scenario) {
             scenario.faults.replica_lag};
 }
 
+sim::Fault giving_up_on(std::string message) {
+    return {sim::AtStep{std::string(retry_of_users), std::move(message)}, sim::Fail{}};
+}
+
+bool is_giving_up(const sim::Fault& fault) {
+    const auto* const step = std::get_if<sim::AtStep>(&fault.when);
+    return step != nullptr && step->operation == retry_of_users &&
+           std::holds_alternative<sim::Fail>(fault.what);
+}
+
+bool SystemKind::is_implied(std::string_view promise) const {
+    const std::span<const std::string> declared = declared_promises();
+    return !declared.empty() && !std::ranges::contains(declared, promise);
+}
+
+std::string_view challenge_of(const Scenario& scenario, std::string_view promise) {
+    const auto& all = system_of(scenario).promises_in(scenario);
+    const auto found = std::ranges::find(all, promise, &properties::PromiseInfo::name);
+    return found == all.end() ? std::string_view() : found->challenge;
+}
+
+std::string never_tested(const Scenario& scenario, std::string_view promise) {
+    const std::string_view challenge = challenge_of(scenario, promise);
+    return std::string(promise) + " was never tested" + (challenge.empty() ? "" : ": ") +
+           std::string(challenge);
+}
+
 }  // namespace redeliver::scenarios

@@ -186,6 +186,12 @@ std::string operation_of(const HandlerStep& step);
 /// The inverse of `operation_of`. For any other operation, `handler` and `step` are empty.
 HandlerStep handler_step_in(std::string_view operation);
 
+/// A pipeline's users have one step, at which they try a failed request again. If a fault fails
+/// that step, the user gives up.
+inline constexpr std::string_view retry_of_users = "step:retry:users";
+sim::Fault giving_up_on(std::string message);
+bool is_giving_up(const sim::Fault& fault);
+
 /// A handler, a step, a branch or a condition that some trial must reach.
 struct CoveragePoint {
     std::string path;  ///< Its place in the story: `handlers.pay.steps.0.on_error`.
@@ -310,8 +316,13 @@ public:
     /// Warnings about what the design allows but its author probably did not intend. Each is one
     /// sentence.
     virtual std::vector<std::string> warnings() const { return {}; }
+    /// The promises that the story itself declares, as a pipeline does. Each must hold, unless
+    /// `expect.breaks` lists it.
+    virtual std::span<const std::string> declared_promises() const { return {}; }
     /// Whether the system checks this promise although the pipeline's design does not declare it.
-    virtual bool is_implied(std::string_view /*promise*/) const { return false; }
+    bool is_implied(std::string_view promise) const;
+    /// The settings that give the numbers of workers, such as `worker.count`.
+    virtual std::vector<std::string> worker_settings(const Scenario&) const { return {}; }
     /// The operations, such as `UPDATE orders`, in which two messages of one session can race
     /// because they use the same row or lock.
     virtual std::vector<std::string> shared_operations() const { return {}; }
@@ -390,6 +401,11 @@ inline const SystemKind& system_of(const Scenario& scenario) {
 
 /// Returns the one-sentence description of a promise. Empty if the story's system lacks it.
 std::string_view sentence_of(const Scenario& scenario, std::string_view promise);
+
+/// Returns the PromiseInfo::challenge of one of the system's promises.
+std::string_view challenge_of(const Scenario& scenario, std::string_view promise);
+/// Says that no trial has tested the promise, and what to change.
+std::string never_tested(const Scenario& scenario, std::string_view promise);
 
 /// Who defined a system. A program that has user-defined systems lists only those.
 enum class Origin : std::uint8_t { built_in, user };

@@ -48,6 +48,7 @@ add_layer_tests(cli
         report_test.cpp
         run_test.cpp
         schema_test.cpp
+        true_passes_test.cpp
     SHARED program.cpp
     USES redeliver_fibers redeliver_own nlohmann_json::nlohmann_json
     RUNS redeliver)

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <regex>
+#include <set>
 #include <string>
 
 #include "tests/cli/program.h"
@@ -84,6 +85,68 @@ struct NeverPublished : System {
     }
 };
 
+/// Each message takes its whole amount from one shared row, although only the highest should count.
+struct Refunds : System {
+    Database db{*this,
+                "CREATE TABLE payments (id text PRIMARY KEY, credit bigint)",
+                {.replicates_synchronously = true}};
+
+    Refunds() {
+        workload("m-", "api", [this] {
+            DatabaseClient sql = db.client();
+            while (next_arrival()) {
+                sql.query("INSERT INTO payments VALUES ('p', 100) ON CONFLICT DO NOTHING");
+                sql.query("UPDATE payments SET credit = credit - 100 WHERE id = 'p'");
+            }
+        });
+        in_the_end("credit_is_right", "The credit is not negative.",
+                   [this]() -> std::optional<std::string> {
+                       const SqlAnswer payments = db.committed("payments");
+                       if (payments.rows.empty() || payments.at(0, "credit").integer() >= 0)
+                           return {};
+                       return "the credit is negative";
+                   });
+    }
+};
+
+/// Jobs replace each other in one Redis key, which a worker polls. The last job must run.
+struct Debounce : System {
+    Redis redis{*this, Redis::Commands::all};
+    bool compares = setting("compares", "no", {"no", "yes"}) == "yes";
+    std::string last;
+    std::set<std::string> done;
+
+    Debounce() {
+        workload("m-", "api", [this] { enqueue(); });
+        actor("worker", [this] { poll(); });
+        each_in_the_end("last_job_runs", "The last job runs.",
+                        [this](MessageId id) -> std::optional<std::string> {
+                            if (name_of(id) != last || done.contains(last)) return {};
+                            return "is the last job, and never runs";
+                        });
+    }
+
+    void enqueue() {
+        RedisClient client = redis.client();
+        while (const auto job = next_arrival()) {
+            while (!client.set("slot", name_of(job->id) + ":job").arrived()) sleep_for(1s);
+            last = name_of(job->id);
+        }
+    }
+
+    void poll() {
+        using enum RedisClient::Unlock;
+        for (RedisClient client = redis.client();; sleep_for(1s)) {
+            const auto slot = client.get("slot");
+            if (!slot.arrived() || !slot.value()) continue;
+            const std::string job = slot.value()->substr(0, slot.value()->find(':'));
+            work(message_named(job).value(), 2s);
+            done.insert(job);
+            client.unlock("slot", *slot.value(), compares ? if_owned : always);
+        }
+    }
+};
+
 class OwnExplanation : public testing::Test {
 protected:
     void SetUp() override { setenv("REDELIVER_OUT", folder_.path().c_str(), 1); }
@@ -101,6 +164,34 @@ TEST_F(OwnExplanation, ShowsThePollThatShouldHaveFoundTheRow) {
                 ContainsRegex("relay runs SELECT .* WHERE id > 0 .*finds \\(order_id=o-2 id=2\\).*"
                               "commits a row in outbox for o-1 \\(order_id=o-1 id=1\\).*"
                               "WHERE id > 2 ORDER BY id, and finds no row. This happens"));
+}
+
+TEST_F(OwnExplanation, OfAPromiseInCodeShowsEachWriteWithItsMessage) {
+    const CheckResult result = check<Refunds>().set("workload.runs=2").seeds(1).run();
+    EXPECT_THAT(std::regex_replace(result.text, std::regex("\\s+"), " "),
+                ContainsRegex("api sends UPDATE payments while it handles m-2: [^.]*credit=0.*"
+                              "api sends UPDATE payments while it handles m-1: [^.]*credit=-100.*"
+                              "the credit is negative"));
+}
+
+TEST_F(OwnExplanation, OfAPromiseInCodeShowsTheWriteThatUndoesItsMessage) {
+    const CheckResult result =
+        check<Debounce>().set(R"(workload={"runs":3,"span":"3s"})").seeds(5).run();
+    EXPECT_THAT(std::regex_replace(result.text, std::regex("\\s+"), " "),
+                ContainsRegex("worker.* deletes the key slot.*is the last job, and never runs"));
+}
+
+TEST_F(OwnExplanation, ATrialWaitsForAPollerThatWasHeldUp) {
+    const CheckResult result = check<Debounce>()
+                                   .set(R"(workload={"runs":2,"span":"3s"})")
+                                   .set("compares=yes")
+                                   .seeds(0)
+                                   .every_single_fault()
+                                   .without("crash_server")
+                                   .without("lose_server")
+                                   .without("fail_over_server")
+                                   .run();
+    EXPECT_TRUE(result.holds) << result.text;
 }
 
 TEST_F(OwnExplanation, NoneLostBreaksWheneverTheColumnCountsALostMessage) {

@@ -173,6 +173,14 @@ TEST_F(ReplayCase, SaysWhereItFirstDiffersFromAnEditedRecording) {
     EXPECT_EQ(document["diverges"]["first_step"], step_of(document, "Submitted", "run-1"));
 }
 
+TEST(Replay, SaysThatOnlyTheEndOfAnOldCaseHasMoved) {
+    const Finished finished =
+        run_program({.arguments = {"replay", house::source_root() /
+                                                 "tests/released/cases/version-4-fail-all.json"}});
+    EXPECT_THAT(finished.out,
+                AllOf(HasSubstr("same steps as recorded by build"), Not(HasSubstr("DIFFERS"))));
+}
+
 TEST_F(ReplayCase, RefusesAnotherSeed) {
     const Finished finished = replay({"--seed", "2"});
     EXPECT_EQ(finished.exit_code, 64);

@@ -1,4 +1,4 @@
-// What the output says about a promise that breaks although the story does not require it.
+// What becomes of a promise that breaks although `expect` does not list it.
 
 #include <gmock/gmock.h>
 
@@ -7,39 +7,29 @@
 namespace redeliver::cli {
 namespace unlisted_promises_test {
 
-using testing::AllOf;
 using testing::ContainsRegex;
 using testing::HasSubstr;
 using testing::Not;
 
 using UnlistedPromises = StoryFolder;
 
-TEST_F(UnlistedPromises, GetALineOfTheirOwnIfThePipelineDeclaresThem) {
+TEST_F(UnlistedPromises, MustHoldIfThePipelineDeclaresThem) {
     write("stories/twice.json", charge_story("twice", "fresh"));
-    const std::string expect = R"( --set expect.holds=["card_at_least_once"])";
     for (const std::string start :
          {R"(run stories --set faults.pinned=[{"before":"ack","in":"billing","crash":{}}])",
           "explore stories --only crash", "explore stories/twice.json --only crash"}) {
-        const Finished finished = command(start + expect);
-        EXPECT_EQ(finished.exit_code, 0) << start << finished.err;
-        EXPECT_THAT(on_one_line(finished.out),
-                    AllOf(ContainsRegex("card_exactly_once broke in [0-9]+ of [0-9]+ trials: the "
-                                        "pipeline declares it"),
-                          Not(HasSubstr("not required, but broke"))));
+        const std::string line = start + R"( --set expect.holds=["card_at_least_once"])";
+        const Finished unlisted = command(line);
+        EXPECT_EQ(unlisted.exit_code, 1) << start << unlisted.err;
+        EXPECT_THAT(unlisted.out, HasSubstr("card_exactly_once"));
+        const Finished listed = command(line + R"( --set expect.breaks=["card_exactly_once"])");
+        EXPECT_EQ(listed.exit_code, 0) << start << listed.out;
     }
-}
-
-TEST_F(UnlistedPromises, AreInTheSummaryForCi) {
-    write("stories/twice.json", charge_story("twice", "fresh"));
-    command(R"(run stories --out out --set expect.holds=["card_at_least_once"])"
-            R"( --set faults.pinned=[{"before":"ack","in":"billing","crash":{}}])");
-    EXPECT_THAT(text("out/summary.md"), HasSubstr("the pipeline declares it"));
 }
 
 TEST_F(UnlistedPromises, OfABuiltInSystemAreListedOnlyWithVerbose) {
     const std::string explore = "explore four-promises --only crash --trials 20";
-    EXPECT_THAT(command(explore).out,
-                AllOf(Not(HasSubstr("also broke")), Not(HasSubstr("declares it"))));
+    EXPECT_THAT(command(explore).out, Not(HasSubstr("also broke")));
     EXPECT_THAT(on_one_line(command(explore + " --verbose --no-hints").out),
                 ContainsRegex("also broke [a-z_, ]*work_is_executed_once"));
 }

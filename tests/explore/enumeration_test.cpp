@@ -58,7 +58,8 @@ std::uint64_t faults_counted_by_hand(const Recording& recording) {
 }
 
 TEST(Enumeration, TriesAsManySingleFaultsAsAreCountedByHand) {
-    const Scenario story = *find_story("crash-before-xack");
+    Scenario story = *find_story("crash-before-xack");
+    story.faults.replica_lag = {};  // Or a failover would also be tried for each recent write.
     const Exploration all = worlds::explored(story, {});
 
     EXPECT_EQ(all.scope.folded_polls, 0u);

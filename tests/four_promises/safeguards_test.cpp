@@ -85,6 +85,25 @@ TEST(Safeguards, WithoutRetriesAMessageThatFailsOnceIsDeadLettered) {
     EXPECT_THAT(broken_only_in<GivesUpAtOnce>(flaky, no_faults), ElementsAre("poison_is_isolated"));
 }
 
+TEST(Safeguards, PoisonIsDeadLetteredAtItsThirdDeliveryAndNoOther) {
+    for (const char* const faults : {no_faults, crashes}) {
+        EXPECT_THAT(broken_only_in<GivesUpAfterTwo>(with_poison, faults),
+                    ElementsAre("poison_is_isolated"));
+        EXPECT_THAT(broken_only_in<GivesUpAfterFour>(with_poison, faults),
+                    ElementsAre("poison_is_isolated"));
+    }
+}
+
+TEST(Safeguards, ACrashAtAnyStepOfThePoisonKeepsThePromises) {
+    const CheckResult result = check<ChatApp>()
+                                   .set(R"(workload={"runs":1,"poison":1})")
+                                   .set(R"(expect.holds=["poison_is_isolated"])")
+                                   .seeds(0)
+                                   .every_pair_of({"crash"})
+                                   .run();
+    EXPECT_TRUE(result.holds) << result.text;
+}
+
 TEST(Safeguards, OnlyAGroupBreaksTheOrder) {
     const std::string slow_first = R"({"runs":0,"messages":[
         {"number":1,"session":1,"at":"100ms","work_time":"5s"},

@@ -28,11 +28,12 @@ scenarios::StoryResult result(std::string name) {
     result.outcomes.messages = 600;
     result.outcomes.worked_twice = 3;
     result.outcomes.waits.add(std::chrono::milliseconds{130});
-    result.promises = {{.name = "no_run_lost", .expected = Expected::holds, .held = 200},
-                       {.name = "work_is_executed_once",
-                        .expected = Expected::breaks,
-                        .violated = 200,
-                        .first_violating_seed = 1}};
+    result.promises = {
+        {.name = "no_run_lost", .expected = Expected::holds, .held = 200, .tested = 200},
+        {.name = "work_is_executed_once",
+         .expected = Expected::breaks,
+         .violated = 200,
+         .first_violating_seed = 1}};
     result.reached = {{"claimed_from_a_dead_worker", 200}};
     result.seconds = 0.016;
     return result;
@@ -132,7 +133,7 @@ TEST(PromiseNotes, SaySafeOnlyIfNothingBroke) {
     ran.promises[1].violated = 0;
     EXPECT_THAT(promise_notes(story("short"), ran),
                 ElementsAre("held: no_run_lost", "safe against these faults: random reset"));
-    ran.promises[0].held = 0;
+    ran.promises[0].tested = 0;
     EXPECT_THAT(promise_notes(story("short"), ran),
                 ElementsAre("not tested: no_run_lost", "faults: random reset"));
 }

@@ -39,6 +39,7 @@ void DatabaseService::on_request(sim::ExchangeId exchange) {
     client.exchange = exchange;
     client.client = world_.network().client_of(exchange);
     client.about = world_.network().address_of(exchange).subject;
+    client.sent = world_.network().sent_step(exchange);
     auto& [request, answer] = exchanges_[exchange];
     if (!request.batch.empty()) [[unlikely]]
         return start_batch(id, request.batch);

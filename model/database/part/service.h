@@ -112,6 +112,8 @@ protected:
         sim::NodeId client = sim::NodeId::none;
         /// What the client's current request is about, usually a message.
         sim::Subject about = sim::Subject::none;
+        /// The step in which the client sent that request.
+        sim::StepNumber sent = sim::no_step;
     };
 
     sim::World& world() { return world_; }
