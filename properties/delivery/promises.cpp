@@ -174,12 +174,18 @@ void InOrder::on_effect(const Occurrence& when, int change) {
     if (state.rank == 0 || state.is_abandoned) return;
     if (effects_ == Effects::first && (change <= 0 || std::exchange(state.has_effect, true)))
         return;
-    auto& [latest, newest_rank] = key_of(when.message);
+    auto& [latest, newest_rank, latest_at] = key_of(when.message);
     has_overlapped_ |= change > 0 && newest_rank > state.rank;
     // A failover can undo the newest effects. Writing them again in order is not a violation.
     if (change <= 0 && latest == when.message) latest = sim::Subject::none;
     if (change <= 0 || latest == when.message) return;
-    if (latest != sim::Subject::none) matters(has_overlapped_);
+    if (latest != sim::Subject::none) {
+        // A message that waits for a busy sender is under way too, although it has no rank yet.
+        has_overlapped_ |=
+            order_ == Of::sending && inputs_.messages.get(when.message).sent_at <= latest_at;
+        matters(has_overlapped_);
+    }
+    latest_at = when.at;
     if (latest == sim::Subject::none || states_.get(latest).rank < state.rank)
         latest = when.message;
     else

@@ -181,6 +181,7 @@ private:
         /// if that message's effect is undone.
         sim::Subject latest = sim::Subject::none;
         std::uint32_t newest_rank = 0;
+        sim::Instant latest_at{};  ///< When `latest` had its effect.
     };
     bool needs_the_end() const override { return false; }
 

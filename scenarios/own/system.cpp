@@ -208,15 +208,17 @@ void System::each_in_the_end(std::string name, std::string sentence,
 void System::in_the_end(std::string name, std::string sentence,
                         std::function<std::optional<std::string>()> found,
                         std::function<bool()> was_tested) {
-    in_the_end(name, std::move(sentence), std::move(found));
-    system_context_.promises().is_tested_if(name, std::move(was_tested));
+    const std::string promise = std::move(name);
+    in_the_end(promise, std::move(sentence), std::move(found));
+    system_context_.promises().is_tested_if(promise, std::move(was_tested));
 }
 
 void System::each_in_the_end(std::string name, std::string sentence,
                              std::function<std::optional<std::string>(MessageId)> found,
                              std::function<bool()> was_tested) {
-    each_in_the_end(name, std::move(sentence), std::move(found));
-    system_context_.promises().is_tested_if(name, std::move(was_tested));
+    const std::string promise = std::move(name);
+    each_in_the_end(promise, std::move(sentence), std::move(found));
+    system_context_.promises().is_tested_if(promise, std::move(was_tested));
 }
 
 void System::counts_as_accepted(std::string_view table) { system_context_.accept_rows(table); }

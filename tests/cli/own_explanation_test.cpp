@@ -100,7 +100,7 @@ struct Refunds : System {
             }
         });
         in_the_end("credit_is_right", "The credit is not negative.",
-                   [this]() -> std::optional<std::string> {
+                   [this] -> std::optional<std::string> {
                        const SqlAnswer payments = db.committed("payments");
                        if (payments.rows.empty() || payments.at(0, "credit").integer() >= 0)
                            return {};
@@ -144,6 +144,19 @@ struct Debounce : System {
             done.insert(job);
             client.unlock("slot", *slot.value(), compares ? if_owned : always);
         }
+    }
+};
+
+/// Its only process takes one message at a time, so the next one waits for it.
+struct OneAtATime : System {
+    OneAtATime() {
+        workload("o-", "shipper", [this] {
+            while (const auto order = next_arrival()) {
+                work(order->id, 1s);
+                record(Shipped{name_of(order->id)});
+            }
+        });
+        in_sent_order<Shipped>();
     }
 };
 
@@ -192,6 +205,21 @@ TEST_F(OwnExplanation, ATrialWaitsForAPollerThatWasHeldUp) {
                                    .without("fail_over_server")
                                    .run();
     EXPECT_TRUE(result.holds) << result.text;
+}
+
+TEST_F(OwnExplanation, OrderIsChallengedByAMessageThatWaitsForItsSender) {
+    const auto with_second_at = [](const std::string& time) {
+        return check<OneAtATime>()
+            .set(R"(workload={"runs":0,"messages":[{"number":1,"session":1,"at":"0s"},)"
+                 R"({"number":2,"session":1,"at":")" +
+                 time + R"("}]})")
+            .set("faults.random={}")
+            .seeds(1)
+            .run();
+    };
+    const CheckResult together = with_second_at("500ms");
+    EXPECT_TRUE(together.holds) << together.text;
+    EXPECT_THAT(with_second_at("5s").text, HasSubstr("under way together"));
 }
 
 TEST_F(OwnExplanation, NoneLostBreaksWheneverTheColumnCountsALostMessage) {

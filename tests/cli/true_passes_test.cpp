@@ -1,6 +1,7 @@
 // Wrong designs in tests/cli/pipelines that look safe unless a trial runs to its end, challenges
 // its promises, and tests its assumptions.
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 
 #include <regex>
@@ -32,10 +33,12 @@ Finished command(const std::string& line) {
 TEST(TruePasses, ATrialWaitsForAWorkerThatWakesUp) {
     for (const std::string broker : {"sqs", "redis", "rabbitmq"})
         for (const std::string work : {"1900ms", "2s", "2100ms"})
-            EXPECT_COMMAND("run frozen-mailer.json --seeds 10 --explain-seconds 0 --set broker=" +
-                               broker + " --set queues.mails.timeout=30s --set " +
-                               "'handlers.mailer.steps.0=\"work " + work + "\"'",
-                           1, HasSubstr("in 10 of 10 seeds"));
+            EXPECT_COMMAND(
+                fmt::format(
+                    "run frozen-mailer.json --seeds 10 --no-hints --set broker={} "
+                    "--set queues.mails.timeout=30s --set 'handlers.mailer.steps.0=work {}'",
+                    broker, work),
+                1, HasSubstr("in 10 of 10 seeds"));
 }
 
 TEST(TruePasses, AnOperationRunsAndMustMeetAMessage) {
