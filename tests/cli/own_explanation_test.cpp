@@ -213,7 +213,8 @@ TEST_F(OwnExplanation, OrderIsChallengedByAMessageThatWaitsForItsSender) {
             .set(R"(workload={"runs":0,"messages":[{"number":1,"session":1,"at":"0s"},)"
                  R"({"number":2,"session":1,"at":")" +
                  time + R"("}]})")
-            .set("faults.random={}")
+            .set(R"(faults={"pinned":[{"operation":"work","subject":"o-1","point":"start",)"
+                 R"("pause":{"lasts":"1ms"}}]})")
             .seeds(1)
             .run();
     };
