@@ -16,8 +16,8 @@ std::vector<Single> cuts_at(const std::vector<Site>& sites,
                             const Recording& recording);
 
 /// The faults that can fail a user's request, each with a user who then gives up. Empty unless
-/// `variants` has `user_gives_up`. Of a crash, a lost request, a lost reply and an error, those in
-/// `variants` are used, or all four if it has none.
+/// `variants` has `user_gives_up`. The request fails by a crash, a lost request, a lost reply or an
+/// error. If `variants` lists some of these four faults, only those are used.
 std::vector<Single> give_ups_at(const std::vector<Site>& sites,
                                 const std::vector<FaultVariant>& variants);
 

@@ -9,8 +9,8 @@ class RecordedEnd final : public sim::Supervisor {
 public:
     RecordedEnd(const sim::World& world, const Case& recorded)
         : world_(world), fingerprint_(recorded.fingerprint) {
-        // A case has a hash for each of its first steps. Of a longer one, only the number of its
-        // checkpoints says how long it is.
+        // A case has a hash for each of its first steps. If the trial was longer than that, the
+        // number of checkpoints gives its approximate length.
         const bool is_long = recorded.step_hashes.size() == hashed_steps;
         fewest_steps_ = recorded.step_hashes.size() * (1 + recorded.checkpoints.size());
         most_steps_ = fewest_steps_ + (is_long ? hashed_steps : 0);
