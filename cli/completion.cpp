@@ -8,6 +8,7 @@
 
 #include "cli/exercises/exercise.h"
 #include "cli/explore.h"
+#include "cli/inputs.h"
 #include "cli/lesson_files.h"
 #include "cli/shell_files.h"
 #include "explore/bugs/hunters.h"
@@ -43,8 +44,7 @@ public:
             offer_commands();
         else if (const CommandInfo* const command = find_named(program_.commands, before_[0]))
             offer_after(*command, before_.subspan(1));
-        else if (before_[0].ends_with(".json") || before_[0].ends_with(".jsonc") ||
-                 before_[0].contains('/'))
+        else if (is_file(before_[0]))
             offer_after(*find_named(program_.commands, "run"), before_);
         return fmt::format("{}\n{}", shell_adds_, lines_);
     }

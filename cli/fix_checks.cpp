@@ -64,7 +64,7 @@ std::string repaired_text(const Selected& original, const Scenario& repaired) tr
     else if (std::filesystem::is_regular_file(original.argument))
         text = read_file(original.argument);
     return text ? scenarios::text_changed_to(*text, repaired) : write_scenario(repaired);
-} catch (const scenarios::BadInput&) {  // The text refers to a table in another file.
+} catch (const scenarios::BadInput&) {  // The text is a script, or refers to another file.
     return write_scenario(repaired);
 }
 

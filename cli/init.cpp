@@ -8,8 +8,10 @@
 #include "cli/files.h"
 #include "reports/text/words.h"
 #include "scenarios/catalog/starter.h"
+#include "scenarios/format/script_files.h"
 #include "scenarios/json/limits.h"
 #include "scenarios/json/printable.h"
+#include "scenarios/script/kind.h"
 #include "sim/ascii.h"
 #include "tester/compose/assignments.h"
 #include "tester/topology/worker_file.h"
@@ -18,22 +20,9 @@ namespace redeliver::cli {
 
 namespace {
 
-/// Derives a story name from a file name: `stories/Our System.json` gives `our-system`.
-std::string story_name_of(const std::filesystem::path& file) {
-    std::string name;
-    for (const char each : file.stem().string()) {
-        const char small = sim::lower_letter(each);
-        const bool is_plain = (small >= 'a' && small <= 'z') || (small >= '0' && small <= '9');
-        if (is_plain || (!name.empty() && name.back() != '-')) name += is_plain ? small : '-';
-    }
-    while (name.ends_with('-')) name.pop_back();
-    if (name.empty()) return "mine";
-    return name.substr(0, scenarios::json::max_name);
-}
-
-void refuse_file(const std::string& file) {
-    if (!file.ends_with(".json"))
-        throw UsageError(fmt::format("found '{}', wanted is a file that ends in .json", file));
+void refuse_file(const std::string& file, std::string_view ending = ".json") {
+    if (!file.ends_with(ending))
+        throw UsageError(fmt::format("found '{}', wanted is a file that ends in {}", file, ending));
     if (std::filesystem::exists(file))
         throw UsageError(fmt::format("{} is there already; name another file", file));
 }
@@ -57,15 +46,29 @@ InitWorkerOptions with_saved_variables(InitWorkerOptions options) {
     return options;
 }
 
+ExitCode init_script(const std::string& file, Streams& streams) {
+    refuse_file(file, ".js");
+    const std::filesystem::path path = std::filesystem::absolute(file);
+    write_file(path, std::string(script::kind().starter()));
+    if (const auto types = path.parent_path() / "redeliver.d.ts"; !exists(symlink_status(types))) {
+        write_file(types, std::string(script::type_declarations()));
+        streams.out.print("written     redeliver.d.ts, beside the script, for your editor\n");
+    }
+    tell_written(file, "redeliver explore", streams);
+    return ExitCode::as_expected;
+}
+
 }  // namespace
 
 ExitCode init(const InitOptions& options, Streams& streams) {
+    if (options.system == script::kind().name()) return init_script(options.file, streams);
     refuse_file(options.file);
     const std::filesystem::path file(options.file);
     const scenarios::SystemKind& system = options.system.empty()
                                               ? *scenarios::listed_systems().front()
                                               : *scenarios::find_system(options.system);
-    write_file(std::filesystem::absolute(file), starter_story(story_name_of(file), system));
+    write_file(std::filesystem::absolute(file),
+               starter_story(scenarios::json::story_name_of(options.file), system));
     tell_written(options.file, fmt::format("{} run", system.program()), streams);
     return ExitCode::as_expected;
 }

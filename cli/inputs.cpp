@@ -20,6 +20,7 @@
 #include "reports/text/words.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/format/codec.h"
+#include "scenarios/format/script_files.h"
 #include "scenarios/format/setting_list.h"
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
@@ -32,12 +33,15 @@ using scenarios::Scenario;
 
 Scenario named_story(const std::string& name) {
     if (auto story = scenarios::find_story(name)) return *std::move(story);
+    if (name == "script")
+        throw UsageError(
+            fmt::format("'script' is a system; '{} init script' writes one", program_name()));
     if (scenarios::find_system(name) != nullptr)
         throw UsageError(
             fmt::format("'{0}' is a system; name one of its stories ({1} list {0} shows them)",
                         name, program_name()));
     std::error_code none;
-    for (const std::string& file : {name + ".json", name + ".jsonc"})
+    for (const std::string& file : {name + ".json", name + ".jsonc", name + ".js"})
         if (std::filesystem::exists(file, none))
             throw UsageError(
                 fmt::format("there is no story '{}'; to use the file, write {}", name, file));
@@ -176,7 +180,7 @@ std::vector<Selected> completed(std::vector<Selected> stories) {
 
 bool is_file(std::string_view argument) {
     return argument.find('/') != std::string_view::npos || argument.ends_with(".json") ||
-           argument.ends_with(".jsonc");
+           argument.ends_with(".jsonc") || scenarios::json::is_script_file(argument);
 }
 
 bool is_folder(const std::string& argument) {

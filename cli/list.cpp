@@ -122,8 +122,11 @@ std::string overview_text(const Systems& systems, const reports::Look& look) {
         names.resize(std::min(count, examples));
         labels.insert(labels.end(), {system->name(), ""});
         sentences.push_back(system->summary());
-        sentences.push_back(fmt::format("{}: {}{}", reports::counted(count, "story", "stories"),
-                                        fmt::join(names, ", "), count > examples ? ", ..." : ""));
+        sentences.push_back(
+            count == 0
+                ? fmt::format("To start one, run: {} init {}", system->program(), system->name())
+                : fmt::format("{}: {}{}", reports::counted(count, "story", "stories"),
+                              fmt::join(names, ", "), count > examples ? ", ..." : ""));
     }
     std::vector<Entry> entries;
     for (std::size_t i = 0; i < labels.size(); ++i) entries.push_back({labels[i], sentences[i]});

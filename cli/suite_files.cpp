@@ -11,6 +11,7 @@
 #include "cli/errors.h"
 #include "cli/files.h"
 #include "cli/own_files.h"
+#include "scenarios/format/script_files.h"
 #include "scenarios/json/bad_input.h"
 #include "scenarios/json/parse.h"
 
@@ -47,6 +48,31 @@ bool looks_like_a_story(const JsonValue& file) {
 /// The fallback of looks_like_a_story() for a text that is not valid JSON.
 bool mentions_story_keys(std::string_view text) {
     return text.contains("\"name\"") && text.contains("\"story\"");
+}
+
+/// Whether a JavaScript file declares a promise, and no story beside it names it. A script that a
+/// story names runs as that story, which may expect a promise to break.
+bool is_unnamed_script(const fs::path& path, const std::set<fs::path>& siblings) {
+    const auto text_of = [](const fs::path& file) {
+        constexpr std::uintmax_t largest = 1 << 20;
+        std::error_code failure;
+        return fs::file_size(file, failure) <= largest && !failure ? read_file(file.string())
+                                                                   : std::string();
+    };
+    const std::string text = text_of(path);
+    return std::ranges::any_of(
+               std::array{"atMostOnce", "noneLost", "exactlyOnce", "inOrder", "each", "always"},
+               [&](const char* kind) {
+                   return text.contains(fmt::format("\npromise.{}(", kind));
+               }) &&
+           std::ranges::none_of(siblings, [&](const fs::path& other) {
+               const auto story =
+                   other.extension() == ".json" ? json_in(text_of(other)) : std::nullopt;
+               const JsonValue* const system = story ? story->find("system") : nullptr;
+               const JsonValue* const file = system == nullptr ? nullptr : system->find("file");
+               return file != nullptr && system->find("source") == nullptr &&
+                      fs::path(file->text).lexically_normal() == path.filename();
+           });
 }
 
 /// Strips a numeric suffix: `charge-2` gives `charge`. redeliver adds one to a name that is taken.
@@ -123,6 +149,8 @@ private:
                 if (!is_own_report(path)) files_.direct.push_back(path.string());
             } else if (name.ends_with(".json") || name.ends_with(".jsonc")) {
                 examine(path);
+            } else if (scenarios::json::is_script_file(name) && is_unnamed_script(path, paths)) {
+                files_.found.push_back(path.string());
             }
         }
         return failure;

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "cli/files.h"
+#include "scenarios/format/script_files.h"
 #include "scenarios/json/parse.h"
 
 namespace redeliver::cli {
@@ -13,6 +14,7 @@ Written::Written(const Selected& story, const std::vector<std::string>& settings
         paths_.push_back(setting.substr(0, setting.find('=')));
     // Reread only regular files. A pipe is empty once it has been read.
     if (!is_file(story.argument) || !std::filesystem::is_regular_file(story.argument)) return;
+    if (scenarios::json::is_script_file(story.argument)) return;
     const scenarios::json::Value whole =
         scenarios::json::parse(read_file(story.argument), story.argument);
     const scenarios::json::Value* const system = whole.find("system");

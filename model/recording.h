@@ -18,6 +18,12 @@ namespace redeliver::model {
 class StepTable;
 struct PartInfo;
 
+/// The text of a script.
+struct SourceFile {
+    std::string name;
+    std::vector<std::string> lines;  ///< Line 1 is at index 0.
+};
+
 /// The recorded steps of a trial, with the names of the nodes, operations and strings that the
 /// steps refer to by number.
 struct Recording {
@@ -105,6 +111,11 @@ struct Recording {
     };
     /// The positions of each message, in chronological order.
     std::map<sim::Subject, std::vector<Position>> positions = {};
+
+    /// The script that the trial runs, or null. It lives as long as the program.
+    const SourceFile* script = nullptr;
+    /// For each step that a call of the script has caused, the line of that call.
+    std::map<sim::StepNumber, std::uint32_t> script_lines = {};
 
     /// A side effect of a message: a committed write, or a call that was not undone. Only pipelines
     /// record effects.

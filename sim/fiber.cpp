@@ -4,11 +4,13 @@
 #include <sys/mman.h>
 
 #include <cstdint>
+#include <memory>
 #include <new>
 #include <utility>
 
 #include "sim/arena.h"
 #include "sim/ensure.h"
+#include "sim/large_stack.h"
 
 // They are there in a program that is built with AddressSanitizer, and only there: a user's program
 // may be, while this library is not.
@@ -44,7 +46,35 @@ constexpr std::size_t guard_bytes = (1024 + 4) * 1024;
 
 using boost::context::detail::jump_fcontext;
 
+struct LargeStackCall {
+    void (*body)(void*);
+    void* argument;
+};
+
+void enter_large_stack(boost::context::detail::transfer_t from) {
+    const void* bottom = nullptr;
+    std::size_t size = 0;
+    arrive_on(nullptr, &bottom, &size);
+    const auto& call = *static_cast<const LargeStackCall*>(from.data);
+    call.body(call.argument);
+    leave_for(nullptr, bottom, size);
+    jump_fcontext(from.fctx, nullptr);
+}
+
 }  // namespace
+
+std::size_t large_stack_bytes() { return std::size_t{2} << 20; }
+
+void run_on_large_stack(void (*body)(void*), void* argument) {
+    const std::size_t size = large_stack_bytes();
+    thread_local const auto stack = std::make_unique_for_overwrite<std::byte[]>(size);
+    LargeStackCall call{body, argument};
+    void* fake_stack = nullptr;
+    leave_for(&fake_stack, stack.get(), size);
+    jump_fcontext(
+        boost::context::detail::make_fcontext(stack.get() + size, size, &enter_large_stack), &call);
+    arrive_on(fake_stack, nullptr, nullptr);
+}
 
 std::size_t StackPool::usable_bytes() {
     // Reserved, not used: a sleeping process touches two or three pages of it. Instrumented frames

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs the whole catalogue with every binary given and fails unless all stories come out with the same
-# fingerprint everywhere. The first one is also run without address randomisation, with other things in
+# Runs the whole catalogue and the example scripts with every binary given, and fails unless all come out with the
+# same fingerprint everywhere. The first one is also run without address randomisation, with other things in
 # fresh memory, and in two locales.
 #
 #   tests/fingerprints_agree.sh [--seeds N] BINARY...
@@ -13,22 +13,26 @@ if [[ ${1-} == --seeds ]]; then
 fi
 [[ $# -gt 0 ]] || { echo "usage: $0 [--seeds N] BINARY..." >&2; exit 64; }
 
-readonly extract=${BASH_SOURCE[0]%/*}/fingerprints.cmake
+readonly extract=${BASH_SOURCE[0]%/*}/fingerprints.cmake scripts=${BASH_SOURCE[0]%/*}/../examples/scripts
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 # fingerprints NAME COMMAND...: runs COMMAND with the suite's arguments and leaves one line a story in
 # $work/NAME. A suite that is not as expected (1, 2) has fingerprints all the same.
 fingerprints() {
-    local name=$1 status=0
+    local name=$1 status suite
     shift
-    "$@" run --json --explain-seconds 0 "${arguments[@]}" >"$work/answer.json" 2>"$work/stderr" || status=$?
-    if [[ $status -gt 2 ]]; then
-        cat "$work/stderr" >&2
-        echo "$name: ended with $status" >&2
-        exit 1
-    fi
-    cmake -D ANSWER="$work/answer.json" -D OUTPUT="$work/$name" -P "$extract"
+    for suite in "" "$scripts"; do
+        status=0
+        "$@" run ${suite:+"$suite"} --json --explain-seconds 0 "${arguments[@]}" >"$work/answer.json" 2>"$work/stderr" || status=$?
+        if [[ $status -gt 2 ]]; then
+            cat "$work/stderr" >&2
+            echo "$name: ended with $status" >&2
+            exit 1
+        fi
+        cmake -D ANSWER="$work/answer.json" -D OUTPUT="$work/suite" -P "$extract"
+        cat "$work/suite" >>"$work/$name"
+    done
 }
 
 # compare NAME COMMAND...: the first one is what the others must equal.

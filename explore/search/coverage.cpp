@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "explore/search/journal.h"
+#include "explore/search/other_settings.h"
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
 #include "sim/words.h"
@@ -40,7 +41,7 @@ std::vector<CoveragePoint> unreached_points(const Scenario& story, const Coverag
         if (point.follows && coverage.trials[*point.follows] == 0) continue;
         if (std::ranges::count(story.expect.unreached, point.path) == 0) unreached.push_back(point);
     }
-    return unreached;
+    return without_points_of_other_settings(story, std::move(unreached));
 }
 
 std::string sentence_of(const CoveragePoint& unreached) {
@@ -61,10 +62,10 @@ std::vector<std::string> design_warnings(const Scenario& story, const Coverage& 
     for (const std::string& path : story.expect.unreached) {
         if (std::ranges::count(paths, path) > 0) continue;
         const std::string_view nearest = json::nearest(path, paths);
-        warnings.push_back(
-            fmt::format("expect.unreached names '{}', which is no handler, step or branch{}",
-                        printable(path, 100),
-                        nearest.empty() ? "" : fmt::format("; nearest is '{}'", nearest)));
+        warnings.push_back(fmt::format(
+            "expect.unreached names '{}', which is no {}{}", printable(path, 100),
+            system_of(story).script() == nullptr ? "handler, step or branch" : "line with a call",
+            nearest.empty() ? "" : fmt::format("; nearest is '{}'", nearest)));
     }
     return warnings;
 }

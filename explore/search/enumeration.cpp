@@ -155,7 +155,8 @@ public:
         }
         if (std::ranges::count(variants_, find_variant("pause_past_timer")) == 0)
             std::erase_if(overlaps_, [](const Attempt& each) { return !each.plan.faults.empty(); });
-        if (!system_of(scenario).shared_operations().empty()) scope_.overlaps = overlaps_.size();
+        if (!overlaps_.empty() || !system_of(scenario).shared_operations().empty())
+            scope_.overlaps = overlaps_.size();
         for (const Site& site : own_.sites) {
             if (site.is_handler_step()) continue;
             scope_.operations += site.stands_for;

@@ -2,11 +2,15 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <map>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "explore/search/other_keys.h"
+#include "explore/search/takeovers.h"
+#include "model/subjects.h"
 #include "scenarios/story/system_kind.h"
 #include "sim/happenings.h"
 
@@ -28,7 +32,7 @@ std::set<Duration> gaps_in(const Recording& recording, const std::vector<std::st
     std::map<sim::Subject, std::vector<sim::Instant>> times;
     for (const sim::Step& step : recording.steps)
         if (const auto* const sent = step.as<sim::Sent>();
-            sent != nullptr &&
+            sent != nullptr && model::is_run(step.subject) &&
             std::ranges::count(shared, recording.operations[sent->operation]) > 0)
             times[step.subject].push_back(step.at);
     std::set<Duration> gaps = {Duration{}};
@@ -79,21 +83,14 @@ void add_expired_locks(const Attempt& overlap, std::pair<std::size_t, std::size_
     }
 }
 
-}  // namespace
-
-std::vector<Attempt> overlaps_of(const Scenario& scenario, std::vector<Message> messages,
-                                 const Recording& recording, std::uint64_t seed) {
+/// Adds trials in which the second message of each pair arrives just after the first.
+void add_overlaps(const Scenario& scenario, const std::vector<Message>& messages,
+                  const std::vector<std::pair<std::size_t, std::size_t>>& pairs,
+                  const Recording& recording, std::uint64_t seed, std::vector<Attempt>& attempts) {
     const std::vector<std::string> shared = system_of(scenario).shared_operations();
-    if (shared.empty() || messages.size() < 2) return {};
-    std::ranges::stable_sort(messages, {}, &Message::at);
-    // If no two generated messages share a session, make a pair. Another seed would have one.
-    if (pairs_in(messages).empty() && scenario.workload.messages.empty())
-        messages[1].session = messages[0].session;
-    const auto pairs = pairs_in(messages);
-    if (pairs.empty()) return {};
+    if (shared.empty() || pairs.empty()) return;
     const std::set<Duration> gaps = gaps_in(recording, shared);
     const std::size_t seeds = std::max(fewest_seeds, fewest_trials / (pairs.size() * gaps.size()));
-    std::vector<Attempt> attempts;
     for (std::size_t round = 0; round < seeds; ++round)
         for (const auto& [first, second] : pairs)
             for (const Duration gap : gaps) {
@@ -106,6 +103,23 @@ std::vector<Attempt> overlaps_of(const Scenario& scenario, std::vector<Message> 
         for (std::size_t round = 0; round < fewest_seeds; ++round)
             add_expired_locks({.seed = seed + round, .plan = {.messages = messages, .faults = {}}},
                               pairs.front(), recording, expiry, attempts);
+}
+
+}  // namespace
+
+std::vector<Attempt> overlaps_of(const Scenario& scenario, const std::vector<Message>& messages,
+                                 const Recording& recording, std::uint64_t seed) {
+    std::vector<Attempt> attempts;
+    std::vector<Message> sorted = messages;
+    std::ranges::stable_sort(sorted, {}, &Message::at);
+    if (const auto apart = find_keys_apart(scenario, sorted, seed))
+        add_overlaps(scenario, apart->messages, {apart->pair}, recording, seed, attempts);
+    // If no two generated messages share a session, make a pair. Another seed would have one.
+    if (sorted.size() > 1 && pairs_in(sorted).empty() && scenario.workload.messages.empty())
+        sorted[1].session = sorted[0].session;
+    add_overlaps(scenario, sorted, pairs_in(sorted), recording, seed, attempts);
+    std::ranges::move(takeovers_of(scenario, messages, recording, seed),
+                      std::back_inserter(attempts));
     return attempts;
 }
 

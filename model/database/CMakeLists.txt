@@ -11,6 +11,7 @@ add_folder_library(database
         rows/schema.cpp
         rows/value.cpp
         server/engine.cpp
+        server/execute_extended.cpp
         server/execute_insert.cpp
         server/execute_rows.cpp
         server/losses.cpp
@@ -19,6 +20,7 @@ add_folder_library(database
         server/snapshot.cpp
         server/transactions.cpp
         server/waits.cpp
+        statements/expression.cpp
         statements/filter.cpp
         statements/prepared.cpp
         statements/query_plan.cpp

@@ -124,6 +124,8 @@ std::vector<Fact> corpus_facts(const Exploration& result) {
              grouped(corpus.from_behaviours - corpus.dropped), grouped(corpus.from_behaviours))}};
 }
 
+bool is_script(const Explored& explored) { return system_of(explored.story).script() != nullptr; }
+
 std::vector<Fact> scope_facts(const Explored& explored) {
     const Exploration& result = explored.result;
     const Scope& scope = result.scope;
@@ -144,8 +146,12 @@ std::vector<Fact> scope_facts(const Explored& explored) {
     if (scope.overlaps == 0U)
         facts.push_back({"races", "none was tried, because no two messages have the same session"});
     else if (scope.overlaps)
-        facts.push_back({"races", counted(scope.overlaps_tried, "trial") +
-                                      " in which two messages of a session overlap"});
+        facts.push_back(
+            {"races",
+             counted(scope.overlaps_tried, "trial") +
+                 (is_script(explored)
+                      ? " in which two messages overlap, or two processes handle one message"
+                      : " in which two messages of a session overlap")});
     if (scope.faults == 2) facts.push_back({"pairs", pairs_sentences(scope)});
     return facts;
 }
@@ -235,11 +241,13 @@ Fact paths_fact(const Exploration& result) {
             true};
 }
 
-Fact coverage_fact(const Exploration& result) {
+Fact coverage_fact(const Explored& explored) {
+    const Exploration& result = explored.result;
     const std::vector<std::uint64_t>& points = result.coverage.trials;
     const std::uint64_t ran =
         points.size() - static_cast<std::size_t>(std::ranges::count(points, 0U));
-    std::string text = fmt::format("{} of {} handlers, steps and branches ran", ran, points.size());
+    std::string text = fmt::format("{} of {} {} ran", ran, points.size(),
+                                   is_script(explored) ? "calls" : "handlers, steps and branches");
     const std::uint64_t in_baseline = result.scope.baseline_points.value_or(ran);
     if (result.scope.faults == 1 && ran > in_baseline)
         text +=
@@ -316,7 +324,7 @@ std::vector<Fact> facts_of(const Explored& explored) {
     if (const Scope& scope = explored.result.scope; !scope.kinds.empty() && scope.operations == 0)
         if (const std::string kinds = kinds_text(explored); !kinds.empty())
             facts.push_back({"faults", "single faults" + kinds + " were chosen"});
-    if (!explored.result.coverage.trials.empty()) facts.push_back(coverage_fact(explored.result));
+    if (!explored.result.coverage.trials.empty()) facts.push_back(coverage_fact(explored));
     facts.push_back(behaviours_fact(explored.result));
     facts.push_back(paths_fact(explored.result));
     return facts;

@@ -22,10 +22,23 @@ struct Write {
     std::string_view place;  ///< Empty for an event.
 };
 
+/// The rows of a commit change at once, so a check at the first of them has seen them all.
+sim::StepNumber end_of_commit(const Recording& recording, sim::StepNumber step) {
+    const auto request_of = [&](sim::StepNumber write) {
+        const auto remark = recording.remarks.find(write);
+        const bool is_write = remark != recording.remarks.end() &&
+                              remark->second.request != sim::no_step &&
+                              !remark->second.place.empty();
+        return is_write ? remark->second.request : sim::no_step;
+    };
+    while (request_of(step) != sim::no_step && request_of(step + 1) == request_of(step)) ++step;
+    return step;
+}
+
 std::vector<Write> all_writes(const Recording& recording, const Recording::Counted& promise,
                               sim::StepNumber horizon) {
     std::vector<Write> writes;
-    for (const Step& step : recording.steps | std::views::take(horizon)) {
+    for (const Step& step : recording.steps | std::views::take(end_of_commit(recording, horizon))) {
         const auto remark = recording.remarks.find(step.number);
         if (remark == recording.remarks.end() || remark->second.place.empty()) {
             const bool is_event =

@@ -9,6 +9,7 @@
 #include "reports/steps/describe.h"
 #include "reports/steps/faults.h"
 #include "reports/steps/handler_lines.h"
+#include "reports/steps/script_lines.h"
 #include "reports/text/words.h"
 #include "reports/trace/table_changes.h"
 #include "reports/trial/document_words.h"
@@ -303,7 +304,8 @@ TraceStep trace_step(const Recording& recording, const Step& step) {
             .node = node_of(recording, step),
             .meaning = std::string(word(info_of(recording, step).meaning)),
             .line = handler_line == nullptr ? "" : handler_line->path,
-            .finding = remark == recording.remarks.end() ? "" : remark->second.finding};
+            .finding = remark == recording.remarks.end() ? "" : remark->second.finding,
+            .script_line = script_line_of(recording, step.number)};
 }
 
 void use_story_words(Trace& trace) {
@@ -388,6 +390,9 @@ Trace trace_of(const Trial& trial, const scenarios::States& states,
                                 .fired = std::ranges::count(trial.result.inert_faults, fault) == 0,
                                 .need = "",
                                 .command = ""});
+    if (recording.script != nullptr)
+        std::tie(trace.script_file, trace.script) =
+            std::tie(recording.script->name, recording.script->lines);
     trace.handler_lines.assign(recording.handler_lines.begin(), recording.handler_lines.end());
     for (std::uint32_t fault = 0; fault < trial.plan.faults.size(); ++fault)
         if (const auto place = place_of(recording, trial.plan.faults[fault], fault))

@@ -97,6 +97,8 @@ struct TraceStep {
     std::string line = {};
     /// What that line has found: `finds no row to delete`.
     std::string finding = {};
+    /// The line of Trace::script whose call has caused the step, or 0.
+    std::uint32_t script_line = 0;
 };
 
 /// How a node's wall clock goes from a step on: it shows `at_us + ahead_us + at_us
@@ -265,6 +267,9 @@ struct Trace {
     bool is_real = false;
     /// Only a pipeline has them.
     std::vector<model::HandlerLine> handler_lines = {};
+    /// The file name and the lines of the script, if the system is one.
+    std::string script_file = {};
+    std::vector<std::string> script = {};
 
     /// `269 steps`, or `steps 4,100–24,099 of 1,200,000` where it does not hold all.
     std::string extent() const;

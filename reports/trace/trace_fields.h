@@ -56,6 +56,7 @@ void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceSte
     in("meaning", it.meaning);
     in("line", it.line);
     in("finding", it.finding);
+    in("script_line", it.script_line);
     in("incarnation", it.incarnation);
     in("subject", it.subject);
     in("cause", it.cause);
@@ -235,6 +236,8 @@ void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, Trace> {
     in("explanation", it.explanation);
     in("test", it.test);
     in("handler_lines", it.handler_lines);
+    in("script_file", it.script_file);
+    in("script", it.script);
     in("neighbours", it.neighbours);
     in.always("tables", it.tables);
     in("rows_left_out", it.rows_left_out);

@@ -15,6 +15,7 @@
 #include "reports/steps/faults.h"
 #include "reports/steps/handler_lines.h"
 #include "reports/steps/involved_messages.h"
+#include "reports/steps/script_lines.h"
 #include "reports/steps/step_causes.h"
 #include "reports/steps/step_sentences.h"
 #include "reports/steps/why.h"
@@ -211,7 +212,11 @@ std::string sentence_of(const Recording& recording, const Step& step) {
 }
 
 Json sentence_json(const Sentence& sentence) {
-    return {{"step", sentence.step}, {"at_us", microseconds(sentence.at)}, {"text", sentence.text}};
+    Json json = {
+        {"step", sentence.step}, {"at_us", microseconds(sentence.at)}, {"text", sentence.text}};
+    if (!sentence.place.empty())
+        json.add("source", Json{{"place", sentence.place}, {"code", sentence.code}});
+    return json;
 }
 
 std::string sentence_lines(const std::vector<Sentence>& sentences, std::string_view label,
@@ -223,6 +228,16 @@ std::string sentence_lines(const std::vector<Sentence>& sentences, std::string_v
         const std::string start =
             fmt::format("{:{}}{}", text.empty() ? label : "", label.size(), moment(sentence.at));
         text += paragraph(start, start, column, with_arrows(sentence.text, look.charset), look);
+    }
+    // A shorter place has a smaller line number.
+    std::map<std::pair<std::size_t, std::string>, std::string> listing;
+    for (const Sentence& sentence : sentences)
+        if (!sentence.place.empty())
+            listing[{sentence.place.size(), sentence.place}] = sentence.code;
+    for (const auto& [place, code] : listing) {
+        const std::string start = fmt::format("{:{}}{}", "", label.size(), place.second);
+        text +=
+            paragraph(start, start, label.size() + listing.rbegin()->first.first + 3, code, look);
     }
     return text;
 }
@@ -258,9 +273,14 @@ std::vector<Sentence> sentences(const Trial& trial, const scenarios::PromiseVerd
                 name_fault(text, fault, trial.plan.faults[fault], step);
         if (const auto crash = held.find(link.step); crash != held.end())
             text += bystanders_text(recording, step, crash->second, chain);
-        all.push_back(
-            {link.step, executed_at(recording, step).at,
-             with_fault_in_brackets(std::move(text)) + "." + repeats_text(recording, link)});
+        Sentence& sentence = all.emplace_back(link.step, executed_at(recording, step).at,
+                                              with_fault_in_brackets(std::move(text)));
+        if (const std::uint32_t line = script_line_of(recording, link.step); line != 0) {
+            sentence.text += fmt::format(" [line {}]", line);
+            sentence.place = fmt::format("{}:{}", recording.script->name, line);
+            sentence.code = code_at(*recording.script, line);
+        }
+        sentence.text += "." + repeats_text(recording, link);
         // A missing effect has no time of its own, so date the conclusion at the latest step shown.
         const StepNumber last = link.repeats.empty() ? link.step : link.repeats.back();
         at = std::max(at, executed_at(recording, *find_step(recording, last)).at);

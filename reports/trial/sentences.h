@@ -19,6 +19,9 @@ struct Sentence {
     sim::StepNumber step;
     sim::Instant at;
     std::string text;
+    /// If a script's call has caused the step: its place, such as `lease.js:17`, and its code.
+    std::string place = {};
+    std::string code = {};
 };
 
 /// A sentence as it appears in JSON output.
@@ -31,7 +34,8 @@ std::vector<Sentence> sentences(const Trial& trial, const scenarios::PromiseVerd
                                 const scenarios::Explanation& explanation);
 
 /// Formats each sentence after its time, with `label` before the first. The texts are aligned at
-/// `column`, or further right if a time needs more room.
+/// `column`, or further right if a time needs more room. The lines of a script that the sentences
+/// refer to follow them.
 std::string sentence_lines(const std::vector<Sentence>& sentences, std::string_view label,
                            std::size_t column, const Look& look);
 

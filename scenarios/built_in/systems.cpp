@@ -8,6 +8,7 @@
 #include "scenarios/orders/orders.h"
 #include "scenarios/own/own_kind.h"
 #include "scenarios/pipeline/kind.h"
+#include "scenarios/script/kind.h"
 #include "scenarios/shards/shards.h"
 #include "scenarios/story/system_kind.h"
 #include "scenarios/streams/streams.h"
@@ -24,6 +25,7 @@ std::span<const SystemKind* const> built_in_systems() {
         &shards::kind(),
         &streams::kind(),
         &pipeline::kind(),
+        &script::kind(),
     });
     return all;
 }

@@ -2,8 +2,10 @@
 
 #include "scenarios/format/reader.h"
 #include "scenarios/format/scenario_fields.h"
+#include "scenarios/format/script_files.h"
 #include "scenarios/format/writer.h"
 #include "scenarios/json/parse.h"
+#include "scenarios/story/system_kind.h"
 
 namespace redeliver::scenarios {
 
@@ -18,6 +20,7 @@ void forget_schema(json::Value& object) {
 /// Parses a file that holds a scenario, or a case (a saved trial) that contains one, and removes
 /// `$schema`.
 json::Value parse_file(std::string_view text, std::string_view file_name) {
+    if (json::is_script_file(file_name)) return json::story_of_script(text, file_name);
     json::Value whole = json::parse(text, file_name);
     forget_schema(whole);
     for (json::Value& member : whole.children)
@@ -39,9 +42,15 @@ bool is_case(const json::Value& value) {
 
 Scenario scenario_in(json::Value value, std::string_view file_name,
                      const json::FileReader& tables) {
-    if (tables) take_in_tables(value, tables);
+    const bool is_script = json::is_script_file(file_name);
+    if (tables && !is_script) {
+        take_in_tables(value, tables);
+        take_in_script(value, tables);
+    }
     Scenario scenario;
     read(value, file_name, [&](json::Fields& in) { json::scenario_fields(in, scenario); });
+    // A script has no place for faults, so `run` tries those that suit its system.
+    if (is_script) scenario.faults.random = system_of(scenario).story().value().faults.random;
     return scenario;
 }
 

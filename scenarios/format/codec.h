@@ -18,13 +18,14 @@
 /// Files may come from anyone. Every reader throws BadInput, and nothing else, for a text that is
 /// no JSON, holds a key twice, an unknown key or word, the wrong type or a value out of range,
 /// names an actor that the scenario does not have, or exceeds the caps in scenarios/json/limits.h.
-/// What is read can be run; `file_name` only appears in messages.
+/// What is read can be run.
 ///
 /// Writers spell everything out, in a fixed order; reading gives back the same value. They do not
 /// judge: what C++ code built out of bounds is written, and refused when read.
 namespace redeliver::scenarios {
 
-/// `tables` reads the files that a story refers to; without it none may be.
+/// `tables` reads the files that a story refers to; without it none may be. If `file_name` ends in
+/// `.js`, the text is a script.
 Scenario read_scenario(std::string_view text, std::string_view file_name,
                        const json::FileReader& tables = {});
 std::string write_scenario(const Scenario& scenario);

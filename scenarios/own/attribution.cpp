@@ -59,7 +59,9 @@ void Attribution::observe_own(Handling& process, const Step& step) {
         requests_[{sent->operation, step.subject, sent->occurrence}] =
             process.is_guess ? Subject::none : process.message;
     // A broker's steps name their own message, also when a client library records them.
-    if (kinds_.meaning(step.kind) == Meaning::none) note(step, process.message);
+    // A script gives each request its message, so a guess would add nothing.
+    const bool is_useful = !process.is_guess || recording_.script == nullptr;
+    if (kinds_.meaning(step.kind) == Meaning::none && is_useful) note(step, process.message);
 }
 
 void Attribution::receive(Handling& process, const Step& next) {

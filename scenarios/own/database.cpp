@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "scenarios/json/printable.h"
 #include "scenarios/own/database_server.h"
 #include "scenarios/own/query_remarks.h"
 #include "scenarios/own/sql.h"
@@ -38,12 +39,18 @@ public:
 
     Outcome<SqlAnswer> query(std::string_view sql, std::span<const SqlValue> parameters) {
         const own::Query query = server_.sql().query(sql, parameters);
+        return run({sql, parameters, query}, query.statement, server_.message_in(query.values));
+    }
+
+    Outcome<SqlAnswer> run(own::SentQuery sent, const database::Statement& statement,
+                           std::optional<sim::Subject> message) {
         const own::OneAtATime::Turn turn(turns_);
-        const auto outcome = send(query.statement, {}, server_.message_in(query.values));
+        const auto outcome = send(statement, {}, message);
         if (!outcome.arrived()) return Outcome<SqlAnswer>(outcome.fate());
-        SqlAnswer answer = answer_of(query, outcome.value());
+        SqlAnswer answer = answer_of(*sent.query.form, outcome.value());
+        sent.is_in_transaction = is_in_transaction_;
         if (server_.system_context().annotated() != nullptr)
-            own::remark_on_query(server_, {sql, parameters, query, is_in_transaction_}, answer);
+            own::remark_on_query(server_, sent, answer);
         return Outcome<SqlAnswer>(std::move(answer));
     }
 
@@ -117,24 +124,21 @@ private:
         return result.ok() ? "" : fmt::format("{} {}", code(result.state), name(result.state));
     }
 
-    SqlAnswer answer_of(const own::Query& query, const database::Result& result) const {
+    SqlAnswer answer_of(const own::QueryForm& form, const database::Result& result) const {
         SqlAnswer answer{.error = error_of(result), .affected = result.affected};
-        const auto* const select = std::get_if<database::Select>(
-            &static_cast<const database::AnyStatement&>(query.statement));
-        if (select == nullptr || !result.ok()) return answer;
-        if (query.counts) {
-            answer.columns = {"count"};
-            if (select->limit != 0) answer.rows = {{SqlValue(result.rows.size())}};
-            return answer;
-        }
-        const database::Table& table = tables().schema.tables[index(select->table)];
-        for (const database::ColumnId column : query.columns)
-            answer.columns.push_back(table.columns[index(column)].name);
-        for (std::size_t row = 0; row < result.rows.size(); ++row) {
-            std::vector<SqlValue>& fields = answer.rows.emplace_back();
-            for (const database::ColumnId column : query.columns)
-                fields.push_back(result.rows.at(row, column));
-        }
+        if (result.violated)
+            answer.constraint =
+                result.state == database::SqlState::check_violation
+                    ? tables().checks[form.table][index(*result.violated)].name
+                    : tables().schema.tables[form.table].unique_keys[index(*result.violated)].name;
+        if (form.names.empty() || !result.ok()) return answer;
+        answer.columns = form.names;
+        database::Scope scope;
+        const database::Rows projected =
+            form.outputs.empty() ? database::Rows() : project(form.outputs, result.rows, scope);
+        const database::Rows& rows = form.outputs.empty() ? result.rows : projected;
+        for (std::size_t row = 0; row < rows.size(); ++row)
+            answer.rows.emplace_back(rows[row].begin(), rows[row].end());
         return answer;
     }
 
@@ -153,14 +157,28 @@ Outcome<SqlAnswer> DatabaseClient::query(std::string_view sql,
     return connection_->query(sql, std::span(parameters.begin(), parameters.size()));
 }
 
+Outcome<SqlAnswer> DatabaseClient::query(const own::SentQuery& sent, MessageId subject,
+                                         MessageId owner) {
+    const auto message = subject == MessageId::none ? std::nullopt : std::optional(subject);
+    if (!std::holds_alternative<database::Insert>(sent.query.statement))
+        return connection_->run(sent, sent.query.statement, message);
+    database::Statement owned = sent.query.statement;
+    std::get<database::Insert>(owned).row.back() = SqlValue(owner);
+    return connection_->run(sent, owned, message);
+}
+
 Outcome<BatchAnswer> DatabaseClient::execute_batch(std::string_view sql,
                                                    std::span<const SqlValue> parameters) {
     return connection_->execute_batch(sql, parameters);
 }
 
 Database::Database(System& system, std::string_view tables, const DatabaseOptions& options)
+    : Database(system, tables, options, own::SqlClient::cpp) {}
+
+Database::Database(System& system, std::string_view tables, const DatabaseOptions& options,
+                   own::SqlClient client)
     : server_(std::make_unique<own::DatabaseServer>(
-          system.system_context(), own::SqlCache::of(tables),
+          system.system_context(), own::SqlCache::of(tables, client),
           static_cast<std::size_t>(std::max(options.max_connections, 0)),
           options.replicates_synchronously ? own::DatabaseServer::Replica::keeps_up
                                            : own::DatabaseServer::Replica::lags)) {
@@ -173,6 +191,11 @@ Database::Database(System& system, std::string_view tables, const DatabaseOption
                                     scenarios::Role::database));
     for (const database::Table& table : server_->tables().schema.tables)
         system.system_context().add_table(table.name);
+    for (const std::string& insert : server_->tables().first_rows)
+        if (const auto state = server_->load(server_->sql().query(insert, {}).statement);
+            state != database::SqlState::ok)
+            throw std::logic_error(fmt::format("SQL: \"{}\" ends with {}",
+                                               scenarios::printable(insert, 100), name(state)));
 }
 
 Database::~Database() = default;
@@ -190,9 +213,11 @@ SqlAnswer Database::committed(std::string_view table) const {
     server_->system_context().promises().note_read(table);
     SqlAnswer answer;
     for (const database::Column& column : server_->tables().schema.tables[index(*id)].columns)
-        answer.columns.push_back(column.name);
-    server_->server().for_each_row(
-        *id, [&](database::RowView row) { answer.rows.emplace_back(row.begin(), row.end()); });
+        if (!column.is_hidden) answer.columns.push_back(column.name);
+    server_->server().for_each_row(*id, [&](database::RowView row) {
+        row = row.first(answer.columns.size());
+        answer.rows.emplace_back(row.begin(), row.end());
+    });
     answer.affected = answer.rows.size();
     return answer;
 }

@@ -17,7 +17,9 @@ namespace redeliver {
 
 namespace own {
 class DatabaseServer;
-}
+enum class SqlClient : std::uint8_t;
+struct SentQuery;
+}  // namespace own
 
 /// A text, a whole number or null.
 using SqlValue = model::database::Value;
@@ -28,6 +30,7 @@ struct SqlAnswer {
     std::uint64_t affected = 0;  ///< Rows that were inserted, selected, changed or deleted.
     std::vector<std::string> columns = {};
     std::vector<std::vector<SqlValue>> rows = {};
+    std::string constraint = {};  ///< The name of the unique key or the check that was violated.
 
     bool ok() const { return error.empty(); }
     /// The value of `column` in a result row. Rows are numbered from 0.
@@ -67,6 +70,9 @@ public:
     /// If the connection is lost inside a transaction, the server rolls it back. The client then
     /// refuses all statements up to and including the COMMIT or ROLLBACK, or until the next BEGIN.
     Outcome<SqlAnswer> query(std::string_view sql, std::initializer_list<SqlValue> parameters = {});
+    /// For a script: like `query`, for a statement that `DatabaseServer::sql` has parsed. Faults
+    /// and timelines take the request to be about `subject`, and a new row belongs to `owner`.
+    Outcome<SqlAnswer> query(const own::SentQuery& sent, MessageId subject, MessageId owner);
     /// Runs an INSERT, UPDATE or DELETE once for each group of parameters, in one request, like
     /// JDBC's executeBatch. The batch can wait for locks in the middle, and stops at the first
     /// error. Faults refer to the request by the first message whose name is among its values.
@@ -85,6 +91,8 @@ class Database {
 public:
     /// `tables` is the schema: `CREATE TABLE payments (order_id text PRIMARY KEY, cents bigint)`.
     Database(System& system, std::string_view tables, const DatabaseOptions& options = {});
+    Database(System& system, std::string_view tables, const DatabaseOptions& options,
+             own::SqlClient client);
     ~Database();
     Database(const Database&) = delete;
     Database& operator=(const Database&) = delete;

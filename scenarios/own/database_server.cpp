@@ -89,7 +89,7 @@ void DatabaseServer::report(const database::Event& event) {
             },
             [&](const database::RowUpdated& updated) {
                 note(RowChange::updated, updated.table, updated.after,
-                     session(updated.session).sent);
+                     session(updated.session).sent, session(updated.session).about);
             },
             [&](const database::RowDeleted& deleted) {
                 note(RowChange::deleted, deleted.table, deleted.row, session(deleted.session).sent);
@@ -115,9 +115,26 @@ std::string DatabaseServer::place_of(std::size_t table, database::RowView row) c
     return place;
 }
 
+std::optional<sim::Subject> DatabaseServer::message_of(database::RowView row,
+                                                       sim::Subject writer) const {
+    if (writer == sim::Subject::none && row.back().is_integer())
+        writer = static_cast<sim::Subject>(row.back().integer());
+    std::optional<sim::Subject> named;
+    for (const database::Value& value : row) {
+        const auto message = value.is_text() ? system_context_.message(value.text()) : std::nullopt;
+        if (message == writer) return writer;
+        if (!named) named = message;
+    }
+    return named || writer == sim::Subject::none ? named : writer;
+}
+
 void DatabaseServer::note(RowChange change, database::TableId id, database::RowView row,
-                          sim::StepNumber request) {
-    const std::optional<sim::Subject> message = message_in(row);
+                          sim::StepNumber request, sim::Subject updater) {
+    const std::optional<sim::Subject> message =
+        tables().client == SqlClient::script
+            ? message_of(row, model::is_run(updater) ? updater : sim::Subject::none)
+            : message_in(row);
+    row = row.first(tables().traits[index(id)].size());
     // In a system that does not use System::workload, `World::subject` is called with the first
     // field even if a message was found. Trial fingerprints depend on that.
     const sim::Subject about = message && system_context_.has_workload()
@@ -171,7 +188,7 @@ std::optional<RowChanged> DatabaseServer::packed(RowChange change, std::size_t t
         std::string columns;
         for (const database::Column& column : tables().schema.tables[table].columns) {
             if (column.name.contains('=')) return {};
-            columns += column.name + '=';
+            if (!column.is_hidden) columns += column.name + '=';
         }
         names_[table].columns = world().intern(columns);
     }

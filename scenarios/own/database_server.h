@@ -48,7 +48,10 @@ private:
     void forget(const model::database::Forgotten& forgotten);
     /// `request` is the step that sent the statement or commit, if a client has made the change.
     void note(RowChange change, model::database::TableId id, model::database::RowView row,
-              sim::StepNumber request = sim::no_step);
+              sim::StepNumber request = sim::no_step, sim::Subject updater = sim::Subject::none);
+    /// The message of a script's row. That is the one for which it was written, unless the row
+    /// names only other messages. Without a `writer`, the row's hidden column says who inserted it.
+    std::optional<sim::Subject> message_of(model::database::RowView row, sim::Subject writer) const;
     /// A text that identifies the row: its table, and its first unique key or else its first field.
     std::string place_of(std::size_t table, model::database::RowView row) const;
     /// The title of a row change in timelines, such as `deleted row in payments`.

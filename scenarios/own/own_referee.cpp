@@ -138,7 +138,7 @@ void OwnReferee::postpone(sim::Instant now) const {
 
 std::optional<sim::Ending> OwnReferee::ending(sim::Instant now) const {
     if (system_context_->throws() >= enough_throws) return sim::Ending::quiet;
-    if (system_context_->sent() < messages_) return {};
+    if (system_context_->sent() < messages_ || now < system_context_->last_due()) return {};
     const sim::Instant change = last_change();
     const bool looks = now >= std::max(change + breather, look_.next);
     if (looks) look(now, change);

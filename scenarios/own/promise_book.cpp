@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "scenarios/json/bad_input.h"
 #include "sim/words.h"
 
 namespace redeliver::own {
@@ -229,12 +230,12 @@ void PromiseBook::add(std::string name, std::string sentence, MessageCheck found
     custom(std::move(name), std::move(sentence), true).each_at_end = std::move(found);
 }
 
-void PromiseBook::is_tested_if(std::string_view name, std::function<bool()> was_tested) {
+void PromiseBook::is_tested_if(std::string_view name, std::function<bool()> was_tested,
+                               std::string_view challenge) {
     Entry& entry = *std::ranges::find(entries_.rbegin(), entries_.rend(), name,
                                       [](const Entry& each) { return each.info.name; });
     entry.was_tested = std::move(was_tested);
-    entry.info.challenge =
-        "its function was_tested must return true, so send the messages that it waits for";
+    entry.info.challenge = challenge;
 }
 
 void PromiseBook::add(std::string name, std::string sentence, std::string_view event,
@@ -343,6 +344,8 @@ properties::Verdict PromiseBook::check_each(const MessageCheck& found,
         std::optional<std::string> evidence;
         try {
             evidence = found(message);
+        } catch (const scenarios::BadInput&) {
+            throw;
         } catch (const std::exception& error) {
             evidence = fmt::format("could not be checked: {}", error.what());
         }

@@ -44,7 +44,11 @@ public:
     void add(std::string name, std::string sentence, std::string_view event, EventCheck found);
     /// The custom promise of this name counts as untested (vacuous), not as held, unless
     /// `was_tested` returns true at the end of the trial.
-    void is_tested_if(std::string_view name, std::function<bool()> was_tested);
+    /// `challenge` is PromiseInfo::challenge, and must live as long as the program.
+    void is_tested_if(
+        std::string_view name, std::function<bool()> was_tested,
+        std::string_view challenge =
+            "its function was_tested must return true, so send the messages that it waits for");
     std::vector<properties::PromiseInfo> infos() const;
 
     Channel channel(std::string_view event);

@@ -642,6 +642,10 @@ Redis::Redis(System& system, Commands commands)
 
 Redis::~Redis() = default;
 
+model::RedisService& Redis::service() { return server_->service; }
+
+model::ScriptedRedis& Redis::scripted() { return server_->scripted.value(); }
+
 void Redis::publish(std::string stream, Fields fields) {
     if (fields.empty()) throw std::logic_error("an entry of a stream has a field at least");
     const std::string about = fields.front().second;

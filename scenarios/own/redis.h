@@ -11,6 +11,11 @@
 #include "scenarios/own/system.h"
 #include "sim/exchange.h"
 
+namespace redeliver::model {
+class RedisService;
+class ScriptedRedis;
+}  // namespace redeliver::model
+
 /// A simulated Redis server with streams for a redeliver::System, and a client that workers use
 /// like any other Redis client.
 namespace redeliver {
@@ -181,6 +186,10 @@ public:
 
     /// Creates a client for the calling actor.
     RedisClient client(Duration timeout = std::chrono::seconds{1});
+
+    // For a client that sends commands of its own. `scripted` needs Commands::all.
+    model::RedisService& service();
+    model::ScriptedRedis& scripted();
 
 private:
     struct Server;

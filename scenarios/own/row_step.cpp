@@ -144,7 +144,7 @@ bool pack_row(RowChanged& step, database::RowView row, std::span<const ColumnTra
             writer.add(is_numbered ? FieldTag::numbered_text : FieldTag::text,
                        static_cast<std::uint64_t>(world.intern(text)));
         } else if (const auto bits = static_cast<std::uint64_t>(value.integer());
-                   traits[column].is_instant) {
+                   traits[column].type == SqlType::time) {
             writer.add(FieldTag::instant, bits);
         } else if (value.integer() < 0) {
             writer.add(FieldTag::negative, ~bits);
@@ -158,7 +158,8 @@ bool pack_row(RowChanged& step, database::RowView row, std::span<const ColumnTra
 std::string column_text(const database::Value& value, const ColumnTraits& traits) {
     if (value.is_null()) return "null";
     if (value.is_text()) return std::string(value.text());
-    return traits.is_instant ? instant_text(value.integer()) : std::to_string(value.integer());
+    return traits.type == SqlType::time ? instant_text(value.integer())
+                                        : std::to_string(value.integer());
 }
 
 std::span<const model::StepInfo> row_steps() { return steps_of_rows; }

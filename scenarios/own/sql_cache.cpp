@@ -1,5 +1,8 @@
 #include "scenarios/own/sql_cache.h"
 
+#include <array>
+#include <utility>
+
 namespace redeliver::own {
 
 namespace {
@@ -10,11 +13,13 @@ constexpr std::size_t most_cached = 500;
 
 }  // namespace
 
-std::shared_ptr<SqlCache> SqlCache::of(std::string_view tables) {
-    thread_local std::map<std::string, std::shared_ptr<SqlCache>, std::less<>> caches;
+std::shared_ptr<SqlCache> SqlCache::of(std::string_view tables, SqlClient client) {
+    thread_local std::array<std::map<std::string, std::shared_ptr<SqlCache>, std::less<>>, 2>
+        by_client;
+    auto& caches = by_client[std::to_underlying(client)];
     if (const auto known = caches.find(tables); known != caches.end()) return known->second;
     if (caches.size() == most_cached) caches.clear();
-    return caches.emplace(tables, std::make_shared<SqlCache>(tables)).first->second;
+    return caches.emplace(tables, std::make_shared<SqlCache>(tables, client)).first->second;
 }
 
 const Query& SqlCache::query(std::string_view sql,
@@ -25,7 +30,7 @@ const Query& SqlCache::query(std::string_view sql,
         return known->second.query;
     }
     uncached_ = read_query(tables_, sql, parameters);
-    if (uncached_.bindings && parsed_.size() < most_cached)
+    if (parsed_.size() < most_cached)
         parsed_.emplace(sql, Parsed{uncached_, own::parameter_count(sql)});
     return uncached_;
 }

@@ -18,9 +18,10 @@ namespace redeliver::own {
 class SqlCache {
 public:
     /// The cache of this thread for these CREATE statements.
-    static std::shared_ptr<SqlCache> of(std::string_view tables);
+    static std::shared_ptr<SqlCache> of(std::string_view tables, SqlClient client = SqlClient::cpp);
 
-    explicit SqlCache(std::string_view tables) : tables_(read_tables(tables)) {}
+    explicit SqlCache(std::string_view tables, SqlClient client = SqlClient::cpp)
+        : tables_(read_tables(tables, client)) {}
 
     const Tables& tables() const { return tables_; }
     /// A cached `read_query`. The next call may overwrite the result, so copy it before you block.

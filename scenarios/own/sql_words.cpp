@@ -104,9 +104,18 @@ std::string SqlWords::name(std::string_view what) {
 
 void SqlWords::refuse(const Word& found, std::string_view allowed) const {
     const std::string what = found.kind == Kind::end ? "the end" : fmt::format("'{}'", found.text);
+    // A whole schema would bury the message, so a long text is cut down to the line of the mistake.
+    constexpr std::size_t longest = 200;
+    std::string_view shown = sql_;
+    std::size_t start = 0;
+    if (shown.size() > longest) {
+        start = shown.substr(0, found.begin).rfind('\n') + 1;
+        start = std::min(shown.find_first_not_of(" \t", start), found.begin);
+        shown = shown.substr(start, shown.find('\n', found.begin) - start);
+    }
     throw std::logic_error(fmt::format("SQL: found {} at character {} of \"{}\", allowed is {}",
-                                       scenarios::printable(what), found.begin + 1,
-                                       scenarios::printable(sql_), allowed));
+                                       scenarios::printable(what), found.begin - start + 1,
+                                       scenarios::printable(shown), allowed));
 }
 
 }  // namespace redeliver::own

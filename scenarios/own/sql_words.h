@@ -23,6 +23,7 @@ public:
     explicit SqlWords(std::string_view sql);
 
     const Word& next() const { return words_[at_]; }
+    const Word& after_next() const { return words_[next().kind == Kind::end ? at_ : at_ + 1]; }
     bool is_next(std::string_view word) const;
     /// Consumes and returns the next token. At the end, it keeps returning the `end` token.
     Word take() { return words_[next().kind == Kind::end ? at_ : at_++]; }

@@ -11,6 +11,7 @@
 #include "model/actor_steps.h"
 #include "model/operations.h"
 #include "model/subjects.h"
+#include "scenarios/json/bad_input.h"
 #include "scenarios/story/plan.h"
 #include "sim/ensure.h"
 #include "sim/process.h"
@@ -131,6 +132,8 @@ namespace {
     } catch (const sim::Killed&) {
         throw;
     } catch (const sim::HarnessError&) {
+        throw;
+    } catch (const scenarios::BadInput&) {
         throw;
     } catch (const std::exception& error) {
         return error.what();

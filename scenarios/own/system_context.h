@@ -98,6 +98,7 @@ public:
 
     sim::World& world() override { return world_; }
     std::span<const model::Part* const> parts() const override { return parts_; }
+    System& system() { return *system_; }
 
     void annotate(model::Recording& recording) override;
 
@@ -172,6 +173,9 @@ public:
     void note_patience(Duration patience) {
         longest_patience_ = std::max(longest_patience_, patience);
     }
+    /// Notes that something is due for a message at this time, such as a delayed job. The trial
+    /// does not end before.
+    void note_due(sim::Instant time) { last_due_ = std::max(last_due_, time); }
     void add_promise(const PromiseTerms& terms);
     PromiseBook& promises() { return promises_; }
     const properties::Inputs& inputs() const { return inputs_; }
@@ -200,6 +204,7 @@ public:
     std::uint64_t sent() const { return has_workload() ? arrivals_.sent() : sent_; }
     bool has_work_in_hand() const { return work_in_hand_ > 0; }
     Duration longest_patience() const { return longest_patience_; }
+    sim::Instant last_due() const { return last_due_; }
     /// How many processes have ended with an exception.
     std::uint64_t throws() const { return throws_; }
     scenarios::Judged judge(sim::Ending ending);
@@ -277,6 +282,7 @@ private:
     std::uint64_t throws_ = 0;
     std::uint32_t work_in_hand_ = 0;
     Duration longest_patience_{};
+    sim::Instant last_due_{};
     sim::Instant last_progress_{};
     enum class Work : std::uint8_t { none_or_failed, started, repeated };
     properties::MessageTable<Work> work_;

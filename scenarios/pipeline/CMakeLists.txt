@@ -1,6 +1,7 @@
 add_folder_library(pipeline
     SOURCES
         dead_letters.cpp
+        effects.cpp
         end_state.cpp
         history.cpp
         interpreter.cpp
@@ -13,6 +14,7 @@ add_folder_library(pipeline
         statements.cpp
         transport.cpp
         triggers.cpp
+        users.cpp
     COLD
         children.cpp
         coverage_points.cpp
@@ -24,6 +26,7 @@ add_folder_library(pipeline
         mistakes.cpp
         read_design.cpp
         read_promises.cpp
+        read_servers.cpp
         read_steps.cpp
         repairs.cpp
         section.cpp

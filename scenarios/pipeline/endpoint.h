@@ -23,6 +23,9 @@ struct Request {
 /// made.
 enum class Answer : std::uint8_t { ok, failed, rejected, refused };
 
+/// The limit on a service's concurrent calls, because each needs its own stack. Further calls wait.
+inline constexpr std::uint32_t most_calls = 2000;
+
 /// A node that serves requests: either a service, or one process of the request handler. It starts
 /// a new thread only when all its threads are busy.
 class Endpoint {

@@ -510,15 +510,11 @@ Result Interpreter::publish(const Step& step, std::uint32_t child) {
     if (!shared_->publisher) shared_->publisher = system_.transport->publisher();
     const std::uint32_t key =
         step.key == Key::message ? sim::number_of(message_) + child : system_.key_of(message_);
-    const sim::NodeId node = sim::Process::current()->node();
-    const FailedSends::Counts before = system_.failed_sends.of(node, message_);
-    if (shared_->publisher->publish(step, {message_, child}, key)) return Result::done;
-    const FailedSends::Counts after = system_.failed_sends.of(node, message_);
-    // A Kafka publish never counts as unsent. The producer retries in batches until its delivery
-    // timeout, so the outcome is unknown.
-    const bool is_unsent = after.refused > before.refused && after.lost == before.lost &&
-                           system_.design.broker.kind != BrokerKind::kafka;
-    return is_unsent ? Result::refused : Result::no_answer;
+    const sim::Fate fate = system_.failed_sends.publish(
+        *shared_->publisher, {step.target, message_, body_of({message_, child}),
+                              std::to_string(key), key, step.after, step.waits});
+    if (fate == sim::Fate::arrived) return Result::done;
+    return fate == sim::Fate::refused ? Result::refused : Result::no_answer;
 }
 
 Result Interpreter::send(std::string_view sql) { return result_of(database().query(sql)); }

@@ -42,24 +42,23 @@ public:
     KafkaPublisher(System& system, Kafka& cluster, const Design& design)
         : system_(system), design_(design), producer_(cluster, producer_config(design.broker)) {}
 
-    bool publish(const Step& step, Item item, std::uint32_t key) override {
+    bool publish(const Outgoing& sent) override {
         const sim::Instant deadline = sim::at(elapsed() + design_.broker.max_block);
         while (buffer_->records >= design_.broker.buffer)
             if (!buffer_->waiting.wait_until(deadline)) {
-                system_.record(item.message, BufferFull{});
+                system_.record(sent.message, BufferFull{});
                 return false;
             }
         ++buffer_->records;
-        kafka::Record record{
-            .key = std::to_string(key), .value = body_of(item), .message = item.message};
-        if (step.after > 0s)
-            record.headers = {{"due", std::to_string((elapsed() + step.after).count())}};
-        const auto result = producer_.send(design_.queues[step.target].name, std::move(record),
+        kafka::Record record{.key = sent.key, .value = sent.body, .message = sent.message};
+        if (sent.after > 0s)
+            record.headers = {{"due", std::to_string((elapsed() + sent.after).count())}};
+        const auto result = producer_.send(design_.queues[sent.queue].name, std::move(record),
                                            [buffer = buffer_](const kafka::SendResult&) {
                                                --buffer->records;
                                                buffer->waiting.wake_one();
                                            });
-        return !step.waits || result.get().ok();
+        return !sent.waits || result.get().ok();
     }
 
 private:
@@ -110,6 +109,8 @@ public:
         for (const kafka::ConsumerRecord& record : records_)
             batch.push_back(item_in(record->message, record->value));
     }
+
+    std::string body(std::size_t position) const override { return records_[position]->value; }
 
     void ack(std::span<const std::size_t> positions) override {
         std::vector<kafka::PartitionOffset> offsets;

@@ -85,7 +85,6 @@ void PinnedSteps::find() {
         if (when == nullptr || !when->operation.starts_with(scenarios::handler_step_prefix))
             continue;
         const sim::OperationKind operation = world.operation(when->operation);
-        if (when->operation == scenarios::retry_of_users) retry_ = operation;
         for (const Handler& handler : design_.handlers)
             for_each_step(handler, [&](const Step& step) {
                 if (scenarios::operation_of({handler.name, words_of(step)}) != when->operation)
@@ -109,18 +108,6 @@ PinnedSteps::Failure PinnedSteps::before(Execution& execution) {
         if (request) world.injector().redirect_drops(*execution.address, *request);
     }
     return fire(execution, sim::Point::before_send);
-}
-
-bool PinnedSteps::stops_retry(MessageId message) {
-    if (!retry_) return false;
-    sim::World& world = system_context_.world();
-    const sim::Address address{*retry_, message, world.count(message, *retry_)};
-    return std::ranges::any_of(
-        std::array{sim::Point::before_send, sim::Point::after_apply}, [&](sim::Point point) {
-            return world.injector()
-                       .inject_in_process(*sim::Process::current(), address, point)
-                       .failed_by != sim::no_fault;
-        });
 }
 
 PinnedSteps::Failure PinnedSteps::fire(const Execution& execution, sim::Point point) {

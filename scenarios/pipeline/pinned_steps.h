@@ -45,8 +45,6 @@ public:
     // Call `before` and `after` from the process that runs the step.
     Failure before(Execution& execution);
     Failure after(const Execution& execution) { return fire(execution, sim::Point::after_apply); }
-    /// Call this from a user whose request has failed. Returns whether a fault makes it give up.
-    bool stops_retry(MessageId message);
 
 private:
     struct Pinned {
@@ -70,8 +68,6 @@ private:
     const Design& design_;
     own::SystemContext& system_context_;
     std::map<const Step*, Pinned> steps_;
-    /// Set only if a fault is pinned to the users' retry.
-    std::optional<sim::OperationKind> retry_;
     std::vector<Repeated> repeated_;
     /// How often each step that can fail has run, by the step's name and the message. Filled only
     /// if the trial is recorded.

@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
-#include <mutex>
 
 #include "scenarios/own/database_server.h"
+#include "scenarios/pipeline/effects.h"
 #include "scenarios/pipeline/promises.h"
 #include "scenarios/pipeline/statements.h"
 
@@ -19,14 +19,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-struct Accepted {
-    static constexpr std::string_view sentence = "the user learns that {message} is accepted";
-};
-struct NotAccepted {
-    static constexpr std::string_view timeline_words = "gives up";
-    static constexpr std::string_view sentence =
-        "the user gives up on {message}, which was never accepted";
-};
 struct CallFailed {
     static constexpr std::string_view timeline_words = "fails the call";
     static constexpr std::string_view sentence =
@@ -42,29 +34,9 @@ struct KeyKnown {
         "{who} knows the idempotency key of {message}, and does nothing";
 };
 
-/// Limits on concurrent users, and on concurrent calls per service, because each needs its own
-/// stack. Further requests wait.
-constexpr std::uint32_t most_users = 2000;
-constexpr std::uint32_t most_calls = 2000;
 /// How many lock expiries a trial waits for. Each failed attempt can leave a lock behind, and an
 /// injected failure lasts for several attempts.
 constexpr int most_abandoned_locks = 6;
-
-/// The event kind that represents a row in the named table, or a call to the named service.
-const own::EventKind& effect_of(const std::string& name) {
-    static std::mutex mutex;
-    static std::map<std::string, own::EventKind> kinds;
-    const std::lock_guard lock(mutex);
-    const auto [found, is_new] = kinds.try_emplace(name);
-    if (is_new) {
-        found->second = {found->first, own::forever("pipeline::" + name), own::next_event_index()};
-        model::add_event_type(
-            found->second.full_name,
-            {own::forever("call to " + name), [](const model::Stored&) { return std::string(); },
-             "{who} carries out the call for {message}"});
-    }
-    return found->second;
-}
 
 std::uint64_t bit_of(std::size_t piece) { return std::uint64_t{1} << (piece % 64); }
 
@@ -118,6 +90,7 @@ Pipeline::Pipeline(const Design& of) : design(of) {
     declare_times();
     if (system_context().is_declaring()) declare_capacity();
     pinned_steps.find();
+    users_.find_give_ups();
     system_context().covered().resize(design.coverage_points.size());
     system_context().count_repeated_work_with([this] { return worked_twice_.size(); });
     system_context().hide_fields({"message", "due", "status=new"});
@@ -257,8 +230,7 @@ void Pipeline::add_handler(std::size_t index) {
                           run_handler(*this, index, static_cast<std::uint32_t>(number));
                       });
     for (std::uint32_t number = 1; number <= handler.count; ++number)
-        apis_.push_back(make_api(*this, handler, number));
-    api_connections_.resize(apis_.size());
+        users_.add_api(make_api(*this, handler, number));
 }
 
 void Pipeline::add_promises() {
@@ -271,7 +243,7 @@ void Pipeline::add_promises() {
         add_promise(promise, evidence, [this, &promise](MessageId message) {
             return dead_letters_ && dead_letters_->excuse(message, promise.effect.name);
         });
-        if (promise.kind == Promise::Kind::in_order) turns_.emplace();
+        if (promise.kind == Promise::Kind::in_order) users_.keep_order();
     }
     // A dead letter satisfies the other promises, so also check that no healthy message was
     // dead-lettered.
@@ -379,64 +351,19 @@ void Pipeline::declare_capacity() {
     if (least) system_context().declare_capacity(*least);
 }
 
-/// Starts a user who sends the message. Users run concurrently. If the design promises `in_order`,
-/// a message waits until the previous one with its key is accepted, or its user has given up.
 void Pipeline::send(const Arrival& arrival) {
     if (arrivals_.get(arrival.id).key == 0)
         arrivals_[arrival.id] = {arrival.key, versions_ ? ++(*versions_)[arrival.key] : 0,
                                  elapsed()};
-    while (active_users_ == most_users) user_finished_.wait();
-    if (turns_) {
-        std::deque<MessageId>& waiting = (*turns_)[arrival.key];
-        waiting.push_back(arrival.id);
-        if (waiting.size() > 1) return;
-    }
-    ++active_users_;
-    spawn([this, message = arrival.id, key = arrival.key] {
-        // Decrement `active_users_` in a destructor, because a pinned fault can crash the users'
-        // node and unwind this stack.
-        const std::unique_ptr<std::uint32_t, void (*)(std::uint32_t*)> leave(
-            &active_users_, [](std::uint32_t* count) { --*count; });
-        if (!turns_) run_user(message);
-        while (turns_ && !(*turns_)[key].empty()) {
-            run_user((*turns_)[key].front());
-            (*turns_)[key].pop_front();
-        }
-        user_finished_.wake_one();
-    });
+    users_.send(arrival);
 }
 
-void Pipeline::run_user(MessageId message) {
-    for (std::uint32_t tries = 1;; ++tries) {
-        const std::size_t api = (sim::number_of(message) + tries) % apis_.size();
-        std::vector<sim::ConnectionId>& idle = api_connections_[api];
-        if (idle.empty()) idle.push_back(apis_[api]->connect());
-        const sim::ConnectionId connection = idle.back();
-        idle.pop_back();
-        const auto answer = apis_[api]->call(connection, request_, {message}, design.user_timeout);
-        idle.push_back(connection);
-        if (answer == Answer::ok) {
-            accepted_.add();
-            record(message, Accepted{});
-            // Without a consumer there are no deliveries, so dead_letters_are_deserved would count
-            // as untested. Report the accepted message as delivered.
-            if (dead_letters_ && !has_consumer(design) && has_final_queue(design))
-                system_context().promises().on_broker(
-                    model::Meaning::delivered, {world().recorder().last(), world().now(), message});
-            return record_accepted(message);
-        }
-        if (answer == Answer::failed && system_context().annotated() != nullptr)
-            last_remark(message)->sentence = "the user gets an error for " + name_of(message);
-        if (answer == Answer::rejected || tries == design.user_tries ||
-            pinned_steps.stops_retry(message)) {
-            not_accepted_.add();
-            if (answer != Answer::rejected) system_context().promises().on_abandoned(message);
-            return record(message, NotAccepted{});
-        }
-        remark(message, [] { return "; the user will try again"; });
-        system_context().retry_loops().count_delivery(message, world().now());
-        sleep_for(1s);
-    }
+void Pipeline::note_answer(MessageId message, bool is_accepted) {
+    // Without a consumer there are no deliveries, so dead_letters_are_deserved would count as
+    // untested. Report the accepted message as delivered.
+    if (is_accepted && dead_letters_ && !has_consumer(design) && has_final_queue(design))
+        system_context().promises().on_broker(model::Meaning::delivered,
+                                              {world().recorder().last(), world().now(), message});
 }
 
 }  // namespace redeliver::pipeline

@@ -19,6 +19,7 @@
 #include "scenarios/pipeline/pinned_steps.h"
 #include "scenarios/pipeline/server_load.h"
 #include "scenarios/pipeline/transport.h"
+#include "scenarios/pipeline/users.h"
 
 namespace redeliver::pipeline {
 
@@ -74,7 +75,7 @@ public:
 
     const Design& design;
     PinnedSteps pinned_steps{design, system_context()};
-    FailedSends failed_sends{world()};
+    FailedSends failed_sends{world(), design.broker.kind};
     History history{design, system_context()};
     /// For each Redis key that a `mark` step has set, and no `unmark` has deleted since: the trace
     /// step in which the handler got the reply to its `mark`. Filled only if the trial is recorded.
@@ -113,20 +114,14 @@ private:
 
     std::uint64_t& pieces_of(const Handler& handler, Item item);
     void send(const Arrival& arrival);
-    void run_user(MessageId message);
+    void note_answer(MessageId message, bool is_accepted);
 
-    std::vector<std::unique_ptr<Endpoint>> apis_;
-    /// The users' idle connections to each endpoint in `apis_`.
-    std::vector<std::vector<sim::ConnectionId>> api_connections_;
-    sim::OperationKind request_ = world().operation("request");
+    Users users_{*this, design, [this](MessageId message, bool is_accepted) {
+                     note_answer(message, is_accepted);
+                 }};
     properties::MessageTable<Arrived> arrivals_;
     /// The last sequence number given out in each session. Set only if the design has keyed tables.
     std::optional<std::map<std::uint32_t, std::uint32_t>> versions_;
-    std::uint32_t active_users_ = 0;
-    own::WaitingLine user_finished_;
-    /// Set only if the design promises `in_order`. Queues the messages of each key, so that each is
-    /// sent only after the previous one is accepted, or its user has given up.
-    std::optional<std::map<std::uint32_t, std::deque<MessageId>>> turns_;
     std::optional<DeadLetters> dead_letters_;
     struct Work {
         /// A bit mask of the pieces of work that were started and have not failed.
@@ -138,8 +133,6 @@ private:
     /// The calls that each service has carried out. It stays empty unless the trial is recorded.
     std::set<std::pair<const Service*, Item>> calls_;
     std::uint64_t last_key_ = 1;
-    const Counter accepted_ = total("accepted");
-    const Counter not_accepted_ = total("not_accepted");
 };
 
 // These two start a process of a handler: `make_api` for the request handler, and `run_handler` for

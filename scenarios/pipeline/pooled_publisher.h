@@ -16,21 +16,21 @@ template <class Client>
 class PooledPublisher final : public Publisher {
 public:
     using Connect = std::function<Client(const Queue&)>;
-    using Send = std::function<bool(Client&, const Step&, Item, std::uint32_t key)>;
+    using Send = std::function<bool(Client&, const Outgoing&)>;
 
     PooledPublisher(const Design& design, Connect connect, Send send)
         : design_(design), connect_(std::move(connect)), send_(std::move(send)) {}
 
-    bool publish(const Step& step, Item item, std::uint32_t key) override {
-        std::vector<std::unique_ptr<Client>>& idle = idle_[step.target];
+    bool publish(const Outgoing& sent) override {
+        std::vector<std::unique_ptr<Client>>& idle = idle_[sent.queue];
         std::unique_ptr<Client> client;
         if (idle.empty()) {
-            client = std::make_unique<Client>(connect_(design_.queues[step.target]));
+            client = std::make_unique<Client>(connect_(design_.queues[sent.queue]));
         } else {
             client = std::move(idle.back());
             idle.pop_back();
         }
-        const bool is_sent = send_(*client, step, item, key);
+        const bool is_sent = send_(*client, sent);
         idle.push_back(std::move(client));
         return is_sent;
     }

@@ -13,6 +13,7 @@
 #include "scenarios/pipeline/default_api.h"
 #include "scenarios/pipeline/listing.h"
 #include "scenarios/pipeline/mistakes.h"
+#include "scenarios/pipeline/read_servers.h"
 #include "scenarios/pipeline/reading.h"
 #include "scenarios/pipeline/statements.h"
 
@@ -25,105 +26,8 @@ using enum BrokerKind;
 using Kind = json::Value::Kind;
 using Role = Section::Role;
 
-constexpr std::uint32_t most_instances = 500;
 /// The limit on the threads of all handlers together, because each thread needs its own stack.
 constexpr std::uint64_t most_threads = 10'000;
-
-bool is_one_of(BrokerKind broker, std::initializer_list<BrokerKind> some) {
-    return std::ranges::count(some, broker) > 0;
-}
-
-json::Value member(std::string key, json::Value value) {
-    value.key = std::move(key);
-    return value;
-}
-
-/// Expands `"broker": "sqs"` to `{"kind": "sqs"}`, so that `--set` can add keys to it.
-json::Value broker_object(const json::Value& broker) {
-    if (broker.kind != Kind::text) return broker;
-    return {.kind = Kind::object,
-            .line = broker.line,
-            .key = broker.key,
-            .children = {member("kind", broker)}};
-}
-
-void read_broker(Section& in, Broker& broker) {
-    in.reader().require({"kind"});
-    in.set_role(Role::load);
-    broker.kind = static_cast<BrokerKind>(
-        in.word("kind", 2, {"redis", "kafka", "rabbitmq", "sqs", "rocketmq", "pulsar"},
-                "the broker of all queues"));
-    in.set_role(Role::choice);
-    in.set_applies(broker.kind == rabbitmq);
-    broker.confirms = in.word("confirms", 1, {"false", "true"},
-                              "RabbitMQ: whether a publish waits for its confirm", {"false"}) == 1;
-    in.set_applies(is_one_of(broker.kind, {kafka, rocketmq}));
-    broker.flushes = in.word("flush", 0, {"async", "sync"},
-                             "Kafka, RocketMQ: whether a message is flushed before it is confirmed",
-                             {"async"}) == 1;
-    in.set_applies(broker.kind == kafka);
-    broker.brokers = in.number("brokers", 3, {1, 9}, "Kafka: brokers; up to three hold a replica");
-    const std::uint32_t replicas = std::min(broker.brokers, 3U);
-    broker.acks = in.word("acks", 0, {"all", "1", "0"}, "Kafka: acks", {"1", "0"});
-    broker.min_insync_replicas = in.number("min_insync_replicas", std::min(replicas, 2U),
-                                           {1, replicas}, "Kafka: min.insync.replicas");
-    broker.protocol = in.word("rebalance", 0, {"eager", "cooperative", "consumer"},
-                              "Kafka: how a group moves partitions; consumer is KIP-848");
-    broker.session_timeout = in.duration("session_timeout", 45s, 6s, "Kafka: session.timeout.ms");
-    broker.metadata_age = in.duration("metadata_age", 5min, 1s, "Kafka: metadata.max.age.ms");
-    broker.delivery_timeout =
-        in.duration("delivery_timeout", 2min, 1s, "Kafka: delivery.timeout.ms");
-    broker.buffer = in.number("buffer", 100'000, {1, 100'000'000},
-                              "Kafka: the unsent records that fit into buffer.memory");
-    broker.max_block = in.duration("max_block", 1min, {}, "Kafka: max.block.ms");
-}
-
-Queue read_queue(Section& in, const std::string& name, BrokerKind broker) {
-    Queue queue{.name = name};
-    const Duration timeout = broker == kafka      ? 5min
-                             : broker == rabbitmq ? 30min
-                             : broker == pulsar   ? Duration{}
-                                                  : 30s;
-    in.set_applies(broker != rocketmq);
-    queue.timeout = in.duration("timeout", timeout, broker == pulsar ? 0s : 1s,
-                                "how long a handler may hold a message");
-    if (broker == sqs && queue.timeout > 12h)
-        in.reject("timeout", "found more than 12h, which is the most that SQS allows");
-    in.set_applies(true);
-    queue.attempts = in.number("attempts", 0, {0, 1000},
-                               "the attempts before a message is dead-lettered; 0 is the broker's "
-                               "default");
-    if (broker == pulsar && queue.attempts == 1)
-        in.reject("attempts", "found 1, but Pulsar dead-letters after 2 attempts at the earliest");
-    queue.dead = in.name("dead");
-    if (queue.dead.empty()) queue.dead = name + "-dead";
-    in.set_role(Role::load);
-    queue.is_dead_letter_queue = in.flag("dead_letters", false, "whether it holds dead letters");
-    in.set_role(Role::choice);
-    in.set_applies(is_one_of(broker, {kafka, rocketmq}));
-    queue.partitions = in.number("partitions", 3, {1, 1000}, "Kafka, RocketMQ: its partitions");
-    in.set_applies(broker != redis);
-    queue.is_ordered = in.flag("ordered", broker == kafka,
-                               "whether the messages of a key go to one handler at a time");
-    in.set_applies(is_one_of(broker, {kafka, sqs, pulsar}));
-    const Duration delay = in.duration("retry_delay",
-                                       broker == kafka    ? 1s
-                                       : broker == pulsar ? 1min
-                                                          : queue.timeout,
-                                       {}, "Kafka, SQS, Pulsar: from a nack to the next delivery");
-    if (broker != sqs || in.take("retry_delay") != nullptr) queue.retry_delay = delay;
-    return queue;
-}
-
-Performance read_performance(Section& in, Duration usual_time) {
-    in.set_role(Role::load);
-    return {.time = in.distribution("time", sim::fixed(usual_time), "how long a request takes"),
-            .failures_per_million = in.share("fails", "the requests that fail without an effect"),
-            .capacity = in.number("capacity", 0, {0, 1000},
-                                  "the requests that it serves at a time; 0 means no limit"),
-            .refuses = in.word("overload", 0, {"queue", "refuse"},
-                               "what happens to a request beyond the capacity") == 1};
-}
 
 void read_poll(Section& in, Design& design, Poll& poll) {
     poll.table = in.name("rows");
@@ -139,21 +43,7 @@ void read_poll(Section& in, Design& design, Poll& poll) {
 
 void subscribe(Section& in, Design& design, Handler& handler, const std::string& name) {
     const BrokerKind broker = design.broker.kind;
-    handler.queue = queue_named(in, "on", name, design);
-    Queue& queue = design.queues[handler.queue];
-    handler.group = in.name("group");
-    if (handler.group.empty()) handler.group = queue.name + "_workers";
-    in.list_setting("group", "a name", "its consumer group");
-    if (std::ranges::count(queue.groups, handler.group) == 0) queue.groups.push_back(handler.group);
-    if (queue.groups.size() > 1 && is_one_of(broker, {rabbitmq, sqs}))
-        in.reject("group",
-                  "found a second group, but all handlers of a RabbitMQ or SQS queue "
-                  "share its messages; publish to a second queue");
-    for (const Queue& other : design.queues)
-        if (&other != &queue && std::ranges::count(other.groups, handler.group) > 0)
-            in.reject("group", fmt::format("found \"{}\", which reads {} already; a group has one "
-                                           "queue",
-                                           handler.group, other.name));
+    join_group(in, design, handler, name);
     handler.extends_every = in.duration(
         "extend", {}, {}, "SQS, Redis: how often it restarts the timeout of what it holds");
     if (handler.extends_every > 0s && !is_one_of(broker, {sqs, redis}))
@@ -162,8 +52,6 @@ void subscribe(Section& in, Design& design, Handler& handler, const std::string&
                   "queue's timeout");
     if (handler.extends_every > 0s && handler.extends_every < 100ms)
         in.reject("extend", "found less than 100ms, which is the least that is allowed");
-    if (broker == sqs && handler.batch > 10)
-        in.reject("batch", fmt::format("found {}, but SQS returns at most 10", handler.batch));
 }
 
 Handler read_handler(Section& in, Design& design, const std::string& name) {
@@ -258,46 +146,6 @@ void read_operations(Section& in, Design& design) {
     std::ranges::stable_sort(design.operations, {}, &Operation::at);
 }
 
-void read_queues(Section& in, Design& design) {
-    const BrokerKind broker = design.broker.kind;
-    std::vector<Queue> all;
-    in.each_named("queues", [&](Section& queues, const std::string& name) {
-        if (name == "request") queues.reject(name, "found \"request\", which is a trigger's name");
-        queues.object(name, [&](Section& inner) {
-            all.push_back(read_queue(inner, name, broker));
-            if (all.back().dead == name)
-                inner.reject("dead", "found the queue itself; name another one");
-        });
-    });
-    // Create each queue that is named under `dead` but has no entry of its own in `queues`.
-    const std::size_t written = all.size();
-    for (std::size_t each = 0; each < written; ++each) {
-        const Queue source = all[each];
-        if (source.dead == source.name + "-dead") continue;
-        if (find_named(all, source.dead) == nullptr)
-            in.stand_in("queues/" + source.dead, json::object_value(), false, [&](Section& inner) {
-                all.push_back(read_queue(inner, source.dead, broker));
-            });
-        Queue& dead = *find_named(all, source.dead);
-        dead.is_dead_letter_queue = true;
-        // On SQS, a dead-letter queue must have the same type (FIFO or standard) as its source. On
-        // RocketMQ, a dead-letter topic has one partition.
-        if (broker == sqs) dead.is_ordered = source.is_ordered;
-        if (broker == rocketmq) dead.partitions = 1;
-    }
-    for (const Queue& source : all)
-        if (const Queue* const dead = find_named(all, source.dead);
-            broker == sqs && dead != nullptr && dead->is_dead_letter_queue &&
-            dead->is_ordered != source.is_ordered)
-            design.warnings.push_back(fmt::format(
-                R"({} and its dead-letter queue {} differ in "ordered", which SQS does not allow; )"
-                R"(the order of the keys in "queues" chose the type of {})",
-                source.name, dead->name, dead->name));
-    for (Queue& queue : all)
-        (queue.is_dead_letter_queue ? design.unused_queues : design.queues)
-            .push_back(std::move(queue));
-}
-
 Table read_table(Section& all, const std::string& name) {
     if (name == inbox_table)
         all.reject(name, "found a table that every pipeline has already; remove this entry");
@@ -343,21 +191,11 @@ void read_stores(Section& in, Design& design) {
         design.tables.push_back(read_table(all, name));
     });
     in.object("database", [&](Section& inner) {
-        design.database_timeout =
-            inner.duration("timeout", 5s, 10ms, "how long a handler waits for a statement");
-        design.replicates_synchronously =
-            inner.word("replication", 0, {"asynchronous", "synchronous"},
-                       "whether a commit waits for the standby, so that a failover loses nothing",
-                       {"asynchronous"}) == 1;
+        read_database(inner, design);
         design.database = read_performance(inner, {});
     });
     in.each_named("services", [&](Section& all, const std::string& name) {
-        constexpr auto nodes = std::to_array<std::string_view>(
-            {"postgres", "redis", "rabbitmq", "sqs", "rocketmq", "pulsar", "controller", "outside",
-             "operator", "leader", "follower", "coordinator", inbox_table});
-        if (std::ranges::count(nodes, name) +
-                std::ranges::count(design.tables, name, &Table::name) >
-            0)
+        if (is_server_name(name) || std::ranges::contains(design.tables, name, &Table::name))
             all.reject(name, "found a name that a table or a server has; choose another");
         all.object(name, [&](Section& inner) {
             design.services.push_back(read_service(inner, name, *in.take("services")));
@@ -435,12 +273,7 @@ Design read_design(json::Reader& system) {
     else if (in.take("queues") != nullptr)
         in.reject("queues", "found queues without a \"broker\", such as \"broker\": \"kafka\"");
     read_stores(in, design);
-    in.object("users", [&](Section& inner) {
-        inner.set_role(Role::load);
-        design.user_timeout = inner.duration("timeout", 30s, 10ms, "how long a user waits");
-        design.user_tries =
-            inner.number("tries", 0, {0, 1000}, "how often a user asks; 0 means until the reply");
-    });
+    read_users(in, design);
     read_handlers(in, design);
     read_operations(in, design);
     check_whole(in, design);

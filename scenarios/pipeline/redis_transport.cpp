@@ -42,17 +42,17 @@ public:
     std::unique_ptr<Publisher> publisher() override {
         return std::make_unique<PooledPublisher<RedisClient>>(
             design_, [this](const Queue&) { return redis_.client(); },
-            [this](RedisClient& client, const Step& step, Item item, std::uint32_t) {
-                const Queue& queue = design_.queues[step.target];
-                const std::string name = system_.name_of(item.message);
-                if (step.after == 0s)
-                    return add(client, queue.name, {"", fields_of(name, body_of(item))},
+            [this](RedisClient& client, const Outgoing& sent) {
+                const Queue& queue = design_.queues[sent.queue];
+                const std::string name = system_.name_of(sent.message);
+                if (sent.after == 0s)
+                    return add(client, queue.name, {"", fields_of(name, sent.body)},
                                queue.is_final);
                 // A sorted set's members are unique, so add a number to keep two copies of a
                 // message apart.
-                const auto added = client.zadd(
-                    delayed_set(queue), fmt::format("{}:{}:{}", name, ++delayed_, body_of(item)),
-                    milliseconds_at(System::now() + step.after) + 1);
+                const auto added = client.zadd(delayed_set(queue),
+                                               fmt::format("{}:{}:{}", name, ++delayed_, sent.body),
+                                               milliseconds_at(System::now() + sent.after) + 1);
                 return added.arrived() && added.value();
             });
     }
@@ -100,6 +100,9 @@ private:
                 entries_.push_back(std::move(entry));
             }
         }
+        std::string body(std::size_t position) const override {
+            return std::string(entries_[position]["body"]);
+        }
         void ack(std::span<const std::size_t> positions) override {
             for (const std::size_t each : positions) client_.acknowledge(group_, entries_[each]);
         }
@@ -128,7 +131,7 @@ private:
             for (const auto& [member, score] : due.value())
                 client_.zmove(set, member, queue_.name,
                               fields_of(member.substr(0, member.find(':')),
-                                        member.substr(member.rfind(':') + 1)));
+                                        member.substr(member.find(':', member.find(':') + 1) + 1)));
         }
 
         /// Counts a claim of the entry. If the entry has used up its attempts, dead-letters it and

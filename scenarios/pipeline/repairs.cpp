@@ -285,6 +285,14 @@ private:
 
 }  // namespace
 
+std::vector<scenarios::Redesign> durability_repairs(const Design& design) {
+    std::vector<scenarios::Redesign> all;
+    Design servers = design;
+    servers.handlers.clear();
+    OptionRepairs(servers, all).add_durability();
+    return all;
+}
+
 std::vector<scenarios::Redesign> repairs_for(const Design& design, std::string_view promise) {
     std::vector<scenarios::Redesign> all;
     OptionRepairs options(design, all);

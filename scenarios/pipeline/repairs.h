@@ -11,6 +11,8 @@ namespace redeliver::pipeline {
 
 /// All candidate repairs for a violated promise, in the order in which to try them.
 std::vector<scenarios::Redesign> repairs_for(const Design& design, std::string_view promise);
+/// The settings of the servers that make them keep what they have confirmed.
+std::vector<scenarios::Redesign> durability_repairs(const Design& design);
 /// The repairs that rewrite the steps of handlers, such as adding an inbox or an outbox.
 std::vector<scenarios::Redesign> step_repairs(const Design& design);
 /// The repairs for races on keyed rows, and for compensations that run too early.

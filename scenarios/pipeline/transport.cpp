@@ -24,12 +24,16 @@ using namespace std::chrono_literals;
 
 constexpr std::string_view child_prefix = "child ";
 
-/// The name of the RabbitMQ queue in which a delayed message waits until its TTL ends. The message
-/// is then dead-lettered to the real queue. Each delay has its own queue, so that a long delay does
-/// not hold up a short one.
-std::string waiting_queue(const Queue& queue, Duration delay) {
-    return fmt::format("{}.wait.{}ms", queue.name,
-                       std::chrono::ceil<std::chrono::milliseconds>(delay).count());
+/// The RabbitMQ queue in which a delayed message waits until its TTL ends. The message is then
+/// dead-lettered to the real queue. Each delay has its own queue, so that a long delay does not
+/// hold up a short one.
+rabbitmq::Definitions::Queue waiting_queue(const Queue& queue, Duration delay) {
+    return {fmt::format("{}.wait.{}ms", queue.name,
+                        std::chrono::ceil<std::chrono::milliseconds>(delay).count()),
+            {.type = rabbitmq::QueueType::quorum,
+             .arguments = {.message_ttl = delay,
+                           .dead_letter_exchange = "",
+                           .dead_letter_routing_key = queue.name}}};
 }
 
 /// Each queue in Design::queues becomes a quorum queue with a dead-letter exchange.
@@ -41,12 +45,16 @@ public:
     std::unique_ptr<Publisher> publisher() override {
         return std::make_unique<PooledPublisher<rabbitmq::Channel>>(
             design_, [this](const Queue&) { return rabbit_.channel(); },
-            [this](rabbitmq::Channel& channel, const Step& step, Item item, std::uint32_t) {
+            [this](rabbitmq::Channel& channel, const Outgoing& sent) {
                 if (!channel.is_open()) channel = rabbit_.channel();
-                const Queue& queue = design_.queues[step.target];
-                const std::string target =
-                    step.after > 0s ? waiting_queue(queue, step.after) : queue.name;
-                return channel.publish(item.message, {.routing_key = target, .body = body_of(item)},
+                const Queue& queue = design_.queues[sent.queue];
+                std::string target = queue.name;
+                if (sent.after > 0s) {
+                    const rabbitmq::Definitions::Queue waiting = waiting_queue(queue, sent.after);
+                    if (!queue.delays.contains(sent.after)) rabbit_.define(waiting);
+                    target = waiting.name;
+                }
+                return channel.publish(sent.message, {.routing_key = target, .body = sent.body},
                                        {.confirms = design_.broker.confirms}) ==
                        rabbitmq::Published::sent;
             });
@@ -73,6 +81,7 @@ private:
             channel_ = rabbit_.channel();
             channel_.consume(how_);
         }
+        std::string body(std::size_t) const override { return message_.body; }
         void ack(std::span<const std::size_t>) override { channel_.ack(message_); }
         void nack(std::size_t) override { channel_.nack(message_, rabbitmq::Settlement::requeue); }
         std::uint32_t attempt(std::size_t) override { return message_.deliveries; }
@@ -97,11 +106,7 @@ private:
             if (queue.is_dead_letter_queue)
                 all.bindings.push_back({"dead", queue.name, queue.name});
             for (const Duration delay : queue.delays)
-                all.queues.push_back({waiting_queue(queue, delay),
-                                      {.type = rabbitmq::QueueType::quorum,
-                                       .arguments = {.message_ttl = delay,
-                                                     .dead_letter_exchange = "",
-                                                     .dead_letter_routing_key = queue.name}}});
+                all.queues.push_back(waiting_queue(queue, delay));
             if (find_named(design_.queues, queue.dead) != nullptr ||
                 find_named(all.queues, queue.dead) != nullptr)
                 continue;
@@ -123,14 +128,16 @@ public:
     std::unique_ptr<Publisher> publisher() override {
         return std::make_unique<PooledPublisher<sqs::Client>>(
             design_, [this](const Queue& queue) { return client_of(queue); },
-            [this](sqs::Client& client, const Step& step, Item item, std::uint32_t key) {
-                const std::string group = std::to_string(key);
+            [this](sqs::Client& client, const Outgoing& sent) {
+                // SQS refuses an empty body.
                 return client.send(
-                    item.message,
-                    {.body = body_of(item, group),
-                     .group = group,
-                     .deduplication_id = system_.name_of(item.message) + body_of(item)},
-                    step.after > 0s ? std::optional(step.after) : std::nullopt);
+                    sent.message,
+                    {.body = sent.body.empty() ? sent.key : sent.body,
+                     .group = sent.key,
+                     .deduplication_id = sent.deduplication_id.empty()
+                                             ? system_.name_of(sent.message) + sent.body
+                                             : sent.deduplication_id},
+                    sent.after > 0s ? std::optional(sent.after) : std::nullopt);
             });
     }
     std::unique_ptr<Consumer> consumer(const Handler& handler, const std::string&) override {
@@ -148,6 +155,7 @@ private:
             for (const sqs::Received& each : messages_)
                 batch.push_back(item_in(each.message, each.body));
         }
+        std::string body(std::size_t position) const override { return messages_[position].body; }
         void ack(std::span<const std::size_t> positions) override {
             for (const std::size_t each : positions) client_.delete_message(messages_[each]);
         }
@@ -208,12 +216,12 @@ public:
     std::unique_ptr<Publisher> publisher() override {
         return std::make_unique<PooledPublisher<rocketmq::Producer>>(
             design_, [this](const Queue&) { return rocket_.producer(); },
-            [this](rocketmq::Producer& producer, const Step& step, Item item, std::uint32_t key) {
-                rocketmq::Message sent{.topic = topic_of(design_, design_.queues[step.target]),
-                                       .body = body_of(item),
-                                       .sharding_key = key};
-                if (step.after > 0s) sent.deliver_at = System::now() + step.after;
-                return producer.send(item.message, sent) == rocketmq::SendStatus::ok;
+            [this](rocketmq::Producer& producer, const Outgoing& sent) {
+                rocketmq::Message message{.topic = topic_of(design_, design_.queues[sent.queue]),
+                                          .body = sent.body,
+                                          .sharding_key = sent.sharding_key};
+                if (sent.after > 0s) message.deliver_at = System::now() + sent.after;
+                return producer.send(sent.message, message) == rocketmq::SendStatus::ok;
             });
     }
     std::unique_ptr<Consumer> consumer(const Handler& handler, const std::string&) override {
@@ -236,6 +244,7 @@ private:
                 batch.push_back(item_in(message_.message, message_.body));
             }
         }
+        std::string body(std::size_t) const override { return message_.body; }
         void ack(std::span<const std::size_t>) override { client_.succeed(message_); }
         void nack(std::size_t) override { client_.fail(message_); }
         std::uint32_t attempt(std::size_t) override { return message_.reconsume_times + 1; }
@@ -268,10 +277,10 @@ public:
     std::unique_ptr<Publisher> publisher() override {
         return std::make_unique<PooledPublisher<pulsar::Producer>>(
             design_, [this](const Queue& queue) { return pulsar_.producer(queue.name); },
-            [](pulsar::Producer& producer, const Step& step, Item item, std::uint32_t key) {
-                return producer.send(item.message, {.key = std::to_string(key),
-                                                    .body = body_of(item),
-                                                    .deliver_after = step.after});
+            [](pulsar::Producer& producer, const Outgoing& sent) {
+                return producer.send(
+                    sent.message,
+                    {.key = sent.key, .body = sent.body, .deliver_after = sent.after});
             });
     }
     std::unique_ptr<Consumer> consumer(const Handler& handler, const std::string&) override {
@@ -296,6 +305,7 @@ private:
             message_ = client_.receive();
             batch.push_back(item_in(message_.message, message_.body));
         }
+        std::string body(std::size_t) const override { return message_.body; }
         void ack(std::span<const std::size_t>) override { client_.acknowledge(message_); }
         void nack(std::size_t) override { client_.negative_acknowledge(message_); }
         std::uint32_t attempt(std::size_t) override { return message_.deliveries; }
@@ -335,8 +345,8 @@ private:
 
 }  // namespace
 
-std::string body_of(Item item, std::string usual) {
-    return item.child == 0 ? std::move(usual) : fmt::format("{}{}", child_prefix, item.child);
+std::string body_of(Item item) {
+    return item.child == 0 ? std::string() : fmt::format("{}{}", child_prefix, item.child);
 }
 
 Item item_in(MessageId message, std::string_view body) {

@@ -17,10 +17,24 @@ class Redis;
 /// A common interface for publishing and consuming on each of the six brokers.
 namespace redeliver::pipeline {
 
-/// The message body for an item: `child 2` for a child of a fan-out, or `usual` for a whole
+/// The message body for an item: `child 2` for a child of a fan-out, or nothing for a whole
 /// message. `item_in` parses it.
-std::string body_of(Item item, std::string usual = {});
+std::string body_of(Item item);
 Item item_in(MessageId message, std::string_view body);
+
+struct Outgoing {
+    std::size_t queue = 0;  ///< An index in Design::queues.
+    MessageId message = MessageId::none;
+    std::string body = {};
+    /// The ordering key, and the same as a number for RocketMQ.
+    std::string key = {};
+    std::uint32_t sharding_key = 0;
+    Duration after{};
+    /// If false, a Kafka producer only puts the record into its buffer.
+    bool waits = true;
+    /// For an SQS FIFO queue. If it is empty, the message and the body decide what is a duplicate.
+    std::string deduplication_id = {};
+};
 
 /// Publishes messages to the broker. The threads of one handler process share one Publisher.
 class Publisher {
@@ -29,7 +43,7 @@ public:
     /// Returns false if the publish failed or timed out, although the broker may still have stored
     /// the message. If the design does not wait for confirmations, true does not mean that the
     /// message is stored.
-    virtual bool publish(const Step& step, Item item, std::uint32_t key) = 0;
+    virtual bool publish(const Outgoing& sent) = 0;
 };
 
 /// One thread's subscription to a queue. Its methods identify a message by its position in the last
@@ -40,6 +54,7 @@ public:
 
     /// Waits for messages, and appends them to `batch`. May return without any.
     virtual void fetch(std::vector<Item>& batch) = 0;
+    virtual std::string body(std::size_t position) const = 0;
     virtual void ack(std::span<const std::size_t> positions) = 0;
     virtual void nack(std::size_t position) = 0;
     /// The number of this delivery attempt, from 1. On Redis, it can be 0 if the server does not

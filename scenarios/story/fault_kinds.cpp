@@ -117,7 +117,7 @@ void add_faults_of(const SystemKind& system) { fault_rows().add(system); }
 bool has_fault(const SystemKind& system, FaultKind kind) {
     const FaultRows::Row& row = row_of(kind);
     if (row.part != nullptr) return std::ranges::count(system.parts(), row.part) > 0;
-    return row.system == nullptr || row.system->name() == system.name();
+    return row.system == nullptr || std::ranges::contains(system.faults(), kind, &FaultInfo::kind);
 }
 
 bool applies_to(FaultKind kind, const model::PartInfo* part) {

@@ -175,7 +175,7 @@ struct Redesign {
     bool drops_messages = false;
 };
 
-/// A step of a pipeline's handler, to which a story can pin a fault.
+/// A step of a pipeline's handler or a line of a script, to which a story can pin a fault.
 struct HandlerStep {
     std::string handler;
     std::string step;  ///< For example `call card`.
@@ -253,7 +253,7 @@ struct MessageLife {
 };
 
 /// Describes one kind of system, such as chat or jobs, and creates its trials. Each such object
-/// lives as long as the program. Every distinct pipeline design has its own.
+/// lives as long as the program. Every distinct pipeline or script has its own.
 class SystemKind {
 public:
     virtual ~SystemKind() = default;
@@ -313,6 +313,11 @@ public:
     }
     virtual std::vector<HandlerStep> handler_steps() const { return {}; }
     virtual std::span<const CoveragePoint> coverage_points() const { return {}; }
+    /// The `--set` arguments that make the system run other code. A coverage point need not be
+    /// reached if one of them reaches it.
+    virtual std::vector<std::string> alternative_settings() const { return {}; }
+    /// The script that describes the system, or null if it has none.
+    virtual const model::SourceFile* script() const { return nullptr; }
     /// Warnings about what the design allows but its author probably did not intend. Each is one
     /// sentence.
     virtual std::vector<std::string> warnings() const { return {}; }

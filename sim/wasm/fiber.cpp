@@ -13,6 +13,7 @@
 
 #include "sim/ensure.h"
 #include "sim/fiber.h"
+#include "sim/large_stack.h"
 #include "sim/stack_overflow.h"
 
 extern "C" {
@@ -50,6 +51,18 @@ struct SavedFrames {
 }  // namespace
 
 void name_stack_overflows() {}
+
+// This stack holds only the variables whose address is taken. The rest of each frame is on the
+// browser's own stack, which no code can measure. So this one must be small enough to fill first.
+std::size_t large_stack_bytes() { return std::size_t{256} * 1024; }
+
+[[gnu::noinline]] void run_on_large_stack(void (*body)(void*), void* argument) {
+    static void* const stack = std::aligned_alloc(16, large_stack_bytes());
+    const std::uintptr_t outer = emscripten_stack_get_current();
+    _emscripten_stack_restore(reinterpret_cast<std::uintptr_t>(stack) + large_stack_bytes());
+    body(argument);
+    _emscripten_stack_restore(outer);
+}
 
 std::size_t StackPool::usable_bytes() { return std::size_t{128} * 1024; }
 

@@ -29,6 +29,7 @@ add_layer_tests(cli
         own_sweep_test.cpp
         pipeline_state_test.cpp
         pipeline_steps_test.cpp
+        script_test.cpp
         suite_folders_test.cpp
         sweep_test.cpp
         system_verdicts_test.cpp
@@ -48,6 +49,7 @@ add_layer_tests(cli
         report_test.cpp
         run_test.cpp
         schema_test.cpp
+        script_search_test.cpp
         true_passes_test.cpp
     SHARED program.cpp
     USES redeliver_fibers redeliver_own nlohmann_json::nlohmann_json

@@ -56,6 +56,12 @@ TEST(SystemSchemas, AcceptEveryIncludedStory) {
             EXPECT_EQ(objections(story_in(file), schema_named(system + ".schema")), "") << file;
 }
 
+TEST(SystemSchemas, AcceptAStoryThatNamesAScript) {
+    EXPECT_EQ(objections(story_in(house::source_root() / "examples/scripts/four-promises.json"),
+                         schema_named("script.schema")),
+              "");
+}
+
 TEST(SystemSchemas, AgreeWithTheProgram) {
     const auto is_accepted = [](const Json& story) {
         const TemporaryFolder folder;

@@ -191,7 +191,7 @@ bool fuzz_sql(std::string_view input) try {
     own::Query query = own::read_query(tables, statement, parameters);
     ensure_fits(tables.schema, query.statement);
     const std::string written = sql(tables.schema, query.statement);
-    if (query.bindings) own::rebind(query, tables, parameters);
+    own::rebind(query, tables, parameters);
     require(sql(tables.schema, query.statement) == written,
             "binding the same parameters again changes nothing");
     return true;

@@ -89,6 +89,14 @@ check_types_of_javascript() {
     for file in "$@"; do grep --fixed-strings "$file(" <<<"$found" || true; done | (! grep .)
 }
 
+# A design in JavaScript knows only the names of redeliver.d.ts, and none of another design.
+check_types_of_designs() {
+    local file
+    for file in "$@"; do
+        "$node/tsc" --noEmit --allowJs --checkJs --strict false --lib esnext scenarios/script/redeliver.d.ts "$file" || return
+    done
+}
+
 mkdir -p "$tools"
 for commit in "$released" "$tests_linted_after"; do
     git cat-file -e "$commit^{commit}" 2>/dev/null || git fetch --quiet --depth 1 origin "$commit" ||
@@ -97,8 +105,9 @@ done
 mapfile -t cpp < <(new '*.cpp' '*.h' ':!tests' && new_tests cpp h)
 mapfile -t typed_python < <(new '*.py' ':!tests' && new tests/{judges,lint,released,speed}/'*.py' ':!tests/released/*/*')
 mapfile -t python < <({ printf '%s\n' "${typed_python[@]}" && new_tests py; } | sort --unique)
+designs=(examples/scripts/*.js scenarios/script/starter.js scenarios/exercises/running-total*.js)
 mapfile -t typed_javascript < <(new '*.js' '*.mjs' ':!tests' ':!packaging/npm' ':!examples/quickstart' \
-    ':!tester/sources')
+    ':!tester/sources' "${designs[@]/#/:!}")
 mapfile -t javascript < <(new '*.js' '*.mjs' ':!tests' && new_tests js mjs)
 mapfile -t shell < <(new_shell_scripts)
 
@@ -116,6 +125,7 @@ MYPYPATH=scenarios/exercises:packaging:packaging/python:tests/judges \
     judge mypy "$bin/mypy" --strict --explicit-package-bases --cache-dir "$tools/mypy" -- "${typed_python[@]}"
 judge eslint "$node/eslint" --config "$tools/eslint.config.mjs" -- "${javascript[@]}"
 judge tsc check_types_of_javascript -- "${typed_javascript[@]}"
+judge "tsc, designs" check_types_of_designs -- "${designs[@]}"
 judge "tsc, npm package" "$node/tsc" --project -- "$here/tsconfig.npm.json"
 judge shellcheck "$bin/shellcheck" --external-sources -- "${shell[@]}"
 exit "$failed"

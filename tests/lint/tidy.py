@@ -23,7 +23,7 @@ from pathlib import Path
 
 # What matters of how the build compiles. Libraries are Debian's, so they need no paths; examples include what
 # the build offers to programs.
-COMPILE = ["-std=c++23", "-I.", "-Ibuild/release/include"]
+COMPILE = ["-std=c++23", "-I.", "-Ibuild/release/include", "-isystem", "build/quickjs"]
 
 
 def gcc_folder() -> Path:

@@ -133,6 +133,8 @@ def derived(program: Path) -> dict[Path, str]:
     for system in ("orders", "jobs", "delays", "checkout", "shards", "streams", "pipeline"):
         schema = system_schemas.schema_of(program, system, scenario)
         written[SCHEMAS / f"{system}.schema.json"] = schema
+    pipeline = written[SCHEMAS / "pipeline.schema.json"]
+    written[SCHEMAS / "script.schema.json"] = system_schemas.script_schema(pipeline)
     jobs = ROOT / "docs/systems/jobs.md"
     written[jobs] = with_rows(jobs.read_text(), comparison.HEADER, comparison.rows(program))
     case = SCHEMAS / "case.schema.json"

@@ -248,3 +248,21 @@ def schema_of(program: Path, system: str, scenario: Schema) -> str:
         "definitions": definitions,
     }
     return json.dumps(schema, indent=2) + "\n"
+
+
+def script_schema(pipeline: str) -> str:
+    """A script takes the faults of a pipeline. Only the script knows its settings and its promises."""
+    schema = json.loads(pipeline)
+    servers = schema["properties"]["system"]["properties"]
+    members = {
+        "kind": {"const": "script"},
+        "file": {"description": "The script, relative to this story.", "type": "string"},
+        "source": {"description": "The script's text, which a saved case contains.", "type": "string"},
+        **{key: servers[key] for key in ("queues", "database", "users")},
+    }
+    schema["title"] = "redeliver story of the system script"
+    schema["properties"]["system"] = {"type": "object", "properties": members, "required": ["kind", "file"]}
+    schema["properties"]["expect"]["properties"]["totals"] = {"type": "object"}
+    schema["definitions"]["promise"] = {"type": "string"}
+    del schema["definitions"]["steps"]
+    return json.dumps(schema, indent=2) + "\n"

@@ -100,9 +100,7 @@ TEST(Sql, WhatIsNotKnownIsRefusedAndNotTakenForSomethingElse) {
                 HasSubstr("one of the 1 parameters"));
     EXPECT_THAT(refusal("insert into orders values ('o-1', 'many', 'new', 0, now(), null)"),
                 HasSubstr("found 'many' for customer"));
-    EXPECT_THAT(refusal("insert into orders (id, customer) values ('o-1', 7) on conflict (id) do "
-                        "update set customer = 7"),
-                HasSubstr("allowed is 'nothing'"));
+    EXPECT_THAT(refusal("select customer from orders group by customer"), HasSubstr("'group'"));
     EXPECT_THAT(refusal("insert into outbox values ('o-1', 1) on conflict (number) do nothing"),
                 HasSubstr("the columns of the table's key"));
     EXPECT_THAT(refusal("update orders set customer = -$1", {7}), HasSubstr("a number after '-'"));
@@ -112,7 +110,7 @@ TEST(Sql, WhatIsNotKnownIsRefusedAndNotTakenForSomethingElse) {
     EXPECT_THAT(
         refusal("insert into orders (id, customer, attempts) values ('o-1', 7, 2147483648)"),
         HasSubstr("found 2147483648 for attempts, which takes -2147483648 to 2147483647"));
-    EXPECT_THROW(read_tables("create table t (id bigserial)"), std::logic_error);
+    EXPECT_THROW(read_tables("create table t (id numeric)"), std::logic_error);
     EXPECT_THROW(read_tables("create table t (a int, a int)"), std::logic_error);
     EXPECT_THROW(read_tables(""), std::logic_error);
 }

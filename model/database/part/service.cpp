@@ -24,11 +24,13 @@ DatabaseService::DatabaseService(sim::World& world, database::Schema schema,
 
 DatabaseService::~DatabaseService() = default;
 
-void DatabaseService::load(const database::Statement& statement) {
+database::SqlState DatabaseService::load(const database::Statement& statement) {
     constexpr sim::WallTime long_ago = sim::wall_start - std::chrono::days{365};
-    server_.submit(admin_session, statement, long_ago, out_);
+    database::Result answer;
+    server_.submit(admin_session, statement, long_ago, answer, out_);
     server_.disconnect(admin_session, long_ago, out_);
     out_.clear();
+    return answer.state;
 }
 
 void DatabaseService::make_room_for(std::size_t session) { sessions_.resize(session + 64); }

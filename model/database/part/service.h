@@ -75,8 +75,8 @@ public:
         server_.retain(server_.configuration().wal_flush_interval + lag);
     }
     /// Loads initial data before the trial. The statement is dated a year back, so that no failover
-    /// loses it.
-    void load(const database::Statement& statement);
+    /// loses it. Returns how the statement has ended.
+    database::SqlState load(const database::Statement& statement);
     /// Registers the witness, which must outlive the service.
     void tell(Witness& witness) {
         witness_ = &witness;

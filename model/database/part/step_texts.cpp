@@ -32,8 +32,9 @@ void statement_failed_line(const StepContext& context, Line& line) {
     using database::SqlState;
     const auto state = static_cast<SqlState>(context.payload<StatementFailed>().state);
     line.what = "SQL error";
-    line.detail = state <= SqlState::query_canceled ? fmt::format("{} {}", code(state), name(state))
-                                                    : std::string{"?"};
+    line.detail = state <= SqlState::check_violation
+                      ? fmt::format("{} {}", code(state), name(state))
+                      : std::string{"?"};
 }
 
 std::string rolled_back_sentence(const StepContext& context) {

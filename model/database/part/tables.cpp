@@ -22,7 +22,8 @@ void DatabaseService::tables(std::vector<Table>& all) const {
         std::vector<std::string> texts;
         texts.reserve(row.size());
         for (std::size_t column = 0; column < row.size(); ++column)
-            texts.push_back(cell_text(table, column, row[column]));
+            if (!data.tables[table].columns[column].is_hidden)
+                texts.push_back(cell_text(table, column, row[column]));
         return texts;
     };
     const auto tuple = [&](std::size_t table, const database::Snapshot::Row& row) {
@@ -35,7 +36,7 @@ void DatabaseService::tables(std::vector<Table>& all) const {
     for (std::size_t which = 0; which < data.tables.size(); ++which) {
         Table table{"table " + data.tables[which].name, {}, {}, node};
         for (const database::Column& column : data.tables[which].columns)
-            table.columns.push_back({column.name});
+            if (!column.is_hidden) table.columns.push_back({column.name});
         for (const auto& row : data.tables[which].rows) table.rows.push_back(cells(which, row));
         all.push_back(std::move(table));
     }

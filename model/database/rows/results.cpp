@@ -27,6 +27,10 @@ StateText text_of(SqlState state) {
     case SqlState::too_many_connections: return {"53300", "too_many_connections"};
     case SqlState::lock_not_available: return {"55P03", "lock_not_available"};
     case SqlState::query_canceled: return {"57014", "query_canceled"};
+    case SqlState::cardinality_violation: return {"21000", "cardinality_violation"};
+    case SqlState::string_data_right_truncation: return {"22001", "string_data_right_truncation"};
+    case SqlState::division_by_zero: return {"22012", "division_by_zero"};
+    case SqlState::check_violation: return {"23514", "check_violation"};
     }
     sim::ensure(false, "the state is one of the enumeration's");
     return {};

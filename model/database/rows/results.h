@@ -15,15 +15,19 @@ namespace redeliver::model::database {
 
 /// How a statement ended. Source of codes and names: postgresql.org/docs/15/errcodes-appendix.html.
 enum class SqlState : std::uint8_t {
-    ok,                          ///< 00000
-    numeric_value_out_of_range,  ///< 22003
-    not_null_violation,          ///< 23502
-    unique_violation,            ///< 23505
-    in_failed_sql_transaction,   ///< 25P02: an earlier error has aborted the transaction
-    deadlock_detected,           ///< 40P01
-    too_many_connections,        ///< 53300: the session could not connect at all
-    lock_not_available,          ///< 55P03: NOWAIT, or lock_timeout
-    query_canceled,              ///< 57014: statement_timeout, or a cancel request
+    ok,                            ///< 00000
+    numeric_value_out_of_range,    ///< 22003
+    not_null_violation,            ///< 23502
+    unique_violation,              ///< 23505
+    in_failed_sql_transaction,     ///< 25P02: an earlier error has aborted the transaction
+    deadlock_detected,             ///< 40P01
+    too_many_connections,          ///< 53300: the session could not connect at all
+    lock_not_available,            ///< 55P03: NOWAIT, or lock_timeout
+    query_canceled,                ///< 57014: statement_timeout, or a cancel request
+    cardinality_violation,         ///< 21000: a subquery or an upsert has met a second row
+    string_data_right_truncation,  ///< 22001
+    division_by_zero,              ///< 22012
+    check_violation,               ///< 23514
 };
 
 /// The five letters.
@@ -86,8 +90,8 @@ struct Result {
     SqlState state = SqlState::ok;
     Tag tag = Tag::none;
     std::uint64_t affected = 0;          ///< Rows inserted, selected, updated or deleted.
-    std::optional<KeyId> violated = {};  ///< Of `unique_violation`: which key of the table.
-    Rows rows = {};                      ///< Of a select.
+    std::optional<KeyId> violated = {};  ///< Which unique key or which check was violated.
+    Rows rows = {};                      ///< Of a select, or of RETURNING.
 
     bool ok() const { return state == SqlState::ok; }
 };

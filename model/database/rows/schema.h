@@ -29,6 +29,8 @@ struct Column {
     std::string name;
     Type type = Type::integer;
     Nullable nullable = Nullable::no;
+    /// Only the simulator uses the column, so reports leave it out.
+    bool is_hidden = false;
 };
 
 /// A primary key or a unique constraint. Rows with a null in a unique key never conflict.

@@ -172,6 +172,8 @@ Engine::Progress Engine::execute(Session& session, const Statement& statement,
         transaction.state = Transaction::State::single;
         transaction.began = now_;
     }
+    if (statement.extension) [[unlikely]]
+        return execute_extended(session, statement, plan, result);
     return std::visit([&](const auto& kind) { return execute(session, kind, plan, result); },
                       statement);
 }

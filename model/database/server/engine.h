@@ -15,6 +15,7 @@
 #include "model/database/server/row_queues.h"
 #include "model/database/server/sessions.h"
 #include "model/database/server/snapshot.h"
+#include "model/database/statements/extension.h"
 #include "model/database/statements/filter.h"
 #include "model/database/statements/query_plan.h"
 #include "model/database/statements/statements.h"
@@ -118,8 +119,13 @@ private:
                                        const QueryPlan& plan, Result& result);
     [[gnu::noinline]] Progress execute(Session& session, const Delete& removal,
                                        const QueryPlan& plan, Result& result);
+    Progress select_rows(Session& session, const Select& select, const QueryPlan& plan,
+                         const Filter& filter, Result& result);
     [[gnu::noinline]] Progress execute_locking(Session& session, const Select& select,
-                                               const QueryPlan& plan, Result& result);
+                                               const QueryPlan& plan, const Filter& filter,
+                                               Result& result);
+    Progress delete_rows(Session& session, TableId table, const QueryPlan& plan,
+                         const Filter& filter, Result& result);
     Relation::Draft fill_draft(const Session& session, const Insert& insert);
     [[gnu::noinline]] Progress insert_with_care(Session& session, const Insert& insert,
                                                 Result& result);
@@ -136,6 +142,21 @@ private:
     void find_rows_to_change(Session& session, TableId table, const QueryPlan& plan,
                              const Filter& filter);
     LockedRow lock_next(Session& session, TableId table, const Filter& filter);
+
+    // Statements with expressions (execute_extended.cpp). They collect the rows that they affect in
+    // the result, for RETURNING.
+    [[gnu::noinline]] Progress execute_extended(Session& session, const Statement& statement,
+                                                const QueryPlan& plan, Result& result);
+    Progress run_subqueries(Session& session, const Clauses& clauses, Scope& scope, Result& result);
+    Progress update_rows(Session& session, TableId table, const QueryPlan& plan,
+                         const Filter& filter, const Clauses& clauses, Result& result);
+    Progress insert_rows(Session& session, const Insert& insert, const Clauses& clauses,
+                         Scope& scope, Result& result);
+    Progress resolve_conflict(Session& session, TableId table, const Clauses& clauses, Scope& scope,
+                              Result& result);
+    /// Applies the assignments to a locked row. False if that is an error.
+    bool write_row(Session& session, TableId table, RowId row, const Clauses& clauses, Scope& scope,
+                   Result& result);
 
     // Transactions (transactions.cpp).
     [[gnu::noinline]] void commit(Session& session);
@@ -182,6 +203,8 @@ private:
     std::vector<Slot> waiting_;  // Longest first.
     std::vector<Slot> ready_;    // Set free by the call under way, not yet resumed.
     CommitLog log_;
+    // The last number of each sequence. No rollback, crash or failover takes one back.
+    std::vector<std::int64_t> sequences_;
 
     // Of the call under way.
     sim::WallTime now_;

@@ -7,10 +7,16 @@ namespace redeliver::model::database {
 
 Engine::Progress Engine::execute(Session& session, const Select& select, const QueryPlan& plan,
                                  Result& result) {
+    return select_rows(session, select, plan, Filter(select.where, session.transaction.began),
+                       result);
+}
+
+Engine::Progress Engine::select_rows(Session& session, const Select& select, const QueryPlan& plan,
+                                     const Filter& filter, Result& result) {
     result.tag = Tag::select;
-    if (select.lock != Select::Lock::none) return execute_locking(session, select, plan, result);
+    if (select.lock != Select::Lock::none)
+        return execute_locking(session, select, plan, filter, result);
     Relation& from = relation(select.table);
-    const Filter filter(select.where, session.transaction.began);
     std::vector<Candidate>& found = session.run.candidates;
     collect({.relation = from,
              .plan = plan,
@@ -28,11 +34,11 @@ Engine::Progress Engine::execute(Session& session, const Select& select, const Q
 // The order is that of the rows as the statement first saw them. Source:
 // postgresql.org/docs/15/sql-select.html (The Locking Clause, Caution).
 Engine::Progress Engine::execute_locking(Session& session, const Select& select,
-                                         const QueryPlan& plan, Result& result) {
+                                         const QueryPlan& plan, const Filter& filter,
+                                         Result& result) {
     Run& run = session.run;
     const bool may_wait = select.lock == Select::Lock::for_update;
     const bool skips = select.lock == Select::Lock::for_update_skip_locked;
-    const Filter filter(select.where, session.transaction.began);
     if (run.phase == Run::Phase::fresh) {
         run.phase = Run::Phase::next_row;
         collect(
@@ -144,15 +150,22 @@ bool Engine::rewrite(Session& session, const Update& update, const QueryPlan& pl
 
 Engine::Progress Engine::execute(Session& session, const Delete& removal, const QueryPlan& plan,
                                  Result& result) {
+    return delete_rows(session, removal.table, plan,
+                       Filter(removal.where, session.transaction.began), result);
+}
+
+Engine::Progress Engine::delete_rows(Session& session, TableId table, const QueryPlan& plan,
+                                     const Filter& filter, Result& result) {
     result.tag = Tag::remove;
-    const Filter filter(removal.where, session.transaction.began);
-    if (session.run.phase == Run::Phase::fresh)
-        find_rows_to_change(session, removal.table, plan, filter);
+    if (session.run.phase == Run::Phase::fresh) find_rows_to_change(session, table, plan, filter);
+    Relation& from = relation(table);
     while (true) {
-        const LockedRow locked = lock_next(session, removal.table, filter);
+        const LockedRow locked = lock_next(session, table, filter);
         if (locked.step == LockedRow::Step::waiting) return Progress::waiting;
         if (locked.step == LockedRow::Step::end) return Progress::done;
-        relation(removal.table).remove(locked.row);
+        if (session.run.is_extended)
+            result.rows.append(from.view(from.visible(locked.row, session.holder())));
+        from.remove(locked.row);
         ++result.affected;
     }
 }

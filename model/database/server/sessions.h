@@ -35,6 +35,33 @@ struct Transaction {
     std::vector<Held> held;  ///< In the order in which they were first touched.
 };
 
+/// Why a row cannot be written.
+struct Violation {
+    SqlState state = SqlState::ok;
+    std::optional<KeyId> check = {};
+};
+
+/// How far a statement with an Extension has come, beyond what Run says.
+struct ExtendedRun {
+    enum class Stage : std::uint8_t {
+        new_row,
+        finding_conflict,
+        locking,
+        inserting,
+        updating,
+        skipped
+    };
+
+    std::vector<std::vector<Value>> subqueries;  ///< The values of those that have ended.
+    SqlState error = SqlState::ok;               ///< Scope::error, kept while the statement waits.
+    std::vector<Value> row;                      ///< The row that is being written.
+    // For an INSERT: which of its rows it is at, and how far that row has come.
+    std::size_t next_row = 0;
+    Stage stage = Stage::new_row;
+    /// For an UPDATE: why the row after the last candidate cannot be written.
+    Violation after_last_row;
+};
+
 /// The statement that a session executes, as far as it has come.
 struct Run {
     enum class Phase : std::uint8_t { fresh, finding_conflicts, entering_keys, next_row };
@@ -42,6 +69,7 @@ struct Run {
     Phase phase = Phase::fresh;
     bool waited_in_pass = false;  ///< ON CONFLICT DO NOTHING then looks at all keys again.
     bool overflows = false;       ///< UPDATE, of the row after the last candidate.
+    bool is_extended = false;     ///< Whether `extended` belongs to this statement.
     std::uint32_t queue = 0;      ///< Of the row whose turn it awaits.
     RowId row = no_row;           ///< Being inserted or updated.
     std::size_t key = 0;          ///< The next one to be looked at.
@@ -50,12 +78,14 @@ struct Run {
     sim::WallTime began;
     Statement statement;  ///< Kept only once it has had to wait.
     Result result;        ///< Likewise.
+    std::unique_ptr<ExtendedRun> extended;
 
     void restart(sim::WallTime now) {
         sim::ensure(queue == 0, "a new statement stands in no queue");
         phase = Phase::fresh;
         waited_in_pass = false;
         overflows = false;
+        is_extended = false;
         row = no_row;
         key = 0;
         next_candidate = 0;

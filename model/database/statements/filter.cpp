@@ -54,7 +54,12 @@ Value present_value(const Term& term, sim::WallTime transaction_began) {
 bool Filter::matches(const Value* row) const {
     for (const Condition& condition : conditions_)
         if (!is_true(condition, row[index(condition.column)])) return false;
-    return true;
+    return test_ == nullptr || passes_test(row);
+}
+
+bool Filter::passes_test(const Value* row) const {
+    scope_->row = row;
+    return evaluate(*test_, *scope_) == Value(1);
 }
 
 // Statements are checked, so that values which are compared have one type, or are null.

@@ -6,6 +6,7 @@
 
 #include "model/database/rows/results.h"
 #include "model/database/rows/schema.h"
+#include "model/database/statements/expression.h"
 #include "model/database/statements/statements.h"
 #include "sim/time.h"
 
@@ -22,14 +23,20 @@ std::optional<Value> evaluate(const Term& term, const Value* own, sim::WallTime 
 /// outlive it.
 class Filter {
 public:
-    Filter(const Conditions& conditions, sim::WallTime transaction_began)
-        : conditions_(conditions.data(), conditions.size()), began_(transaction_began) {
+    /// Unless `test` is null, it must be true of a row too. It is evaluated in `scope`.
+    Filter(const Conditions& conditions, sim::WallTime transaction_began,
+           const Expression* test = nullptr, Scope* scope = nullptr)
+        : conditions_(conditions.data(), conditions.size()),
+          began_(transaction_began),
+          test_(test),
+          scope_(scope) {
         // A time beyond 64 bits is noticed whether or not a row is there to be compared.
         for (const Condition& condition : conditions_)
             if (condition.value.source != Term::Source::constant) value_of(condition);
     }
 
     std::span<const Condition> conditions() const { return conditions_; }
+    Scope& scope() const { return *scope_; }
 
     /// Whether every condition is true of a row.
     bool matches(const Value* row) const;
@@ -52,10 +59,13 @@ private:
         return present_value(condition.value, began_);
     }
     bool is_true(const Condition& condition, const Value& value) const;
+    [[gnu::noinline]] bool passes_test(const Value* row) const;
     [[gnu::noinline]] Truth holds(const Condition& condition, const Value& value) const;
 
     std::span<const Condition> conditions_;
     sim::WallTime began_;
+    const Expression* test_;
+    Scope* scope_;
 };
 
 }  // namespace redeliver::model::database

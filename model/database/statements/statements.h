@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <memory>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -170,6 +171,8 @@ struct Delete {
     Conditions where = {};
 };
 
+struct Extension;
+
 /// What a session can ask. Terms and conditions must fit the schema (arity, type, known columns):
 /// a statement that PostgreSQL would refuse to plan is a harness error.
 ///
@@ -188,6 +191,9 @@ struct Statement : AnyStatement {
     Statement& operator=(const Statement& other);
     Statement& operator=(Statement&& other) noexcept;
     ~Statement();
+
+    /// Null unless the statement needs expressions. See extension.h.
+    std::shared_ptr<const Extension> extension;
 };
 
 }  // namespace redeliver::model::database

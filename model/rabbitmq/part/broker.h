@@ -50,6 +50,11 @@ public:
     /// Throws a Refusal for definitions that RabbitMQ would refuse.
     SimulatedNode(const queue::Host& host, const Definitions& definitions);
 
+    /// Adds a queue during a trial, unless it exists. No request is sent, so no fault can fail it.
+    void define(const Definitions::Queue& queue) {
+        core_.declare_queue(queue.name, queue.settings);
+    }
+
     const PartInfo& info() const final { return rabbitmq_part(); }
     void tables(std::vector<Table>& all) const final;
     std::optional<Backlog> backlog() const final;

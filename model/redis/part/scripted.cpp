@@ -94,7 +94,7 @@ void ScriptedRedis::on_request(sim::ExchangeId exchange) {
     scripts_.erase(found);
     const sim::NodeId client = world_.network().client_of(exchange);
     ScriptContext context(
-        world_, service_, client,
+        world_, service_, exchange, client,
         attached.subject == sim::Subject::none ? sim::subject_of(client) : attached.subject);
     reply = attached.script(context);
     world_.network().reply(exchange, redis::hash(reply));

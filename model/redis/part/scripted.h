@@ -36,12 +36,20 @@ struct HeadDeleted {
 /// The operations that a Script can use on the server.
 class ScriptContext {
 public:
-    ScriptContext(sim::World& world, RedisService& service, sim::NodeId client,
-                  sim::Subject subject)
-        : world_(world), service_(service), client_(client), subject_(subject) {}
+    ScriptContext(sim::World& world, RedisService& service, sim::ExchangeId exchange,
+                  sim::NodeId client, sim::Subject subject)
+        : world_(world),
+          service_(service),
+          exchange_(exchange),
+          client_(client),
+          subject_(subject) {}
 
     /// Like `redis.call` in Lua. The command must not block.
     redis::Reply call(const redis::Command& command) { return service_.call(command); }
+    /// See RedisService::call_as_client.
+    redis::Reply call_as_client(const redis::Command& command) {
+        return service_.call_as_client(exchange_, command);
+    }
     /// Adds a line to the timeline.
     void show(std::string_view command, std::string_view detail, std::string_view predicate);
     void show_deleted(std::string_view stream, std::string_view id);
@@ -49,6 +57,7 @@ public:
 private:
     sim::World& world_;
     RedisService& service_;
+    sim::ExchangeId exchange_;
     sim::NodeId client_;
     sim::Subject subject_;
 };

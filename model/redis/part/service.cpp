@@ -212,15 +212,31 @@ void RedisService::submit_for_operator(const redis::Command& command) {
     deliver();
 }
 
-redis::Reply RedisService::call(const redis::Command& command) {
-    constexpr redis::SessionId id{operator_session};
-    session(operator_session).client = node_;
-    const sim::StepNumber cause = world_.cause();
+redis::Reply RedisService::submit_without_blocking(redis::SessionId id,
+                                                   const redis::Command& command) {
     server_.submit(id, command, world_.wall_now(node_), out_);
     const auto own = std::ranges::find(out_.replies, id, &redis::Sent::to);
     sim::ensure(own != out_.replies.end(), "a command of a script does not block");
     redis::Reply reply = std::move(own->reply);
     out_.replies.erase(own);
+    return reply;
+}
+
+redis::Reply RedisService::call_as_client(sim::ExchangeId exchange, const redis::Command& command) {
+    const std::uint64_t number = world_.network().session_of(exchange);
+    session(number).client = world_.network().client_of(exchange);
+    const sim::StepNumber cause = world_.cause();
+    redis::Reply reply = submit_without_blocking(redis::SessionId{number}, command);
+    deliver();
+    session(number).told = sim::no_step;
+    world_.set_cause(cause);
+    return reply;
+}
+
+redis::Reply RedisService::call(const redis::Command& command) {
+    session(operator_session).client = node_;
+    const sim::StepNumber cause = world_.cause();
+    redis::Reply reply = submit_without_blocking(redis::SessionId{operator_session}, command);
     // Drop EntryRemoved events, because their step would show a script's XDEL as a trim.
     std::erase_if(out_.events, [](const redis::Event& event) {
         return std::holds_alternative<redis::EntryRemoved>(event);

@@ -73,6 +73,9 @@ public:
     /// Runs one command of a script and returns its reply. The removal of a stream entry is not
     /// recorded as a step, so the script must record that itself.
     redis::Reply call(const redis::Command& command);
+    /// Like `call`, but in the session of the client that sent `exchange`, so its WATCH applies and
+    /// the steps are its own.
+    redis::Reply call_as_client(sim::ExchangeId exchange, const redis::Command& command);
     /// Returns the clients that are waiting for a reply, oldest request first.
     std::vector<sim::NodeId> waiting() const;
     redis::Snapshot snapshot() const { return server_.snapshot(world_.wall_now(node_)); }
@@ -115,6 +118,7 @@ private:
     bool limit_memory(std::uint64_t bytes);
     void lift_memory_limit();
     void submit_for_operator(const redis::Command& command);
+    redis::Reply submit_without_blocking(redis::SessionId id, const redis::Command& command);
     [[gnu::noinline]] void serve_all(redis::SessionId id, RedisRequest& request, sim::WallTime now);
     void deliver();
     void report(const redis::Event& event);

@@ -1,0 +1,64 @@
+#include "scenarios/script/trial/script_lines.h"
+
+#include "sim/happenings.h"
+
+namespace redeliver::script {
+
+void ScriptLines::note(SiteIndex site) {
+    if (std::exchange(context_.annotated()->script, &program_.file) == nullptr)
+        context_.world().recorder().add_sink(*this);
+    const sim::Process& self = *sim::Process::current();
+    positions_[&self] = {self.node(), self.incarnation(), program_.sites[site].line};
+}
+
+void ScriptLines::note_write(Writers& writers, std::size_t table, SiteIndex site) const {
+    if (context_.annotated() == nullptr) return;
+    const std::uint32_t line = program_.sites[site].line;
+    if (std::uint32_t& known = writers.try_emplace(table, line).first->second; known != line)
+        known = 0;
+}
+
+void ScriptLines::note_commit(const Writers& writers) {
+    if (context_.annotated() != nullptr) positions_[sim::Process::current()].committed = writers;
+}
+
+void ScriptLines::note_row(std::size_t table, sim::StepNumber step) {
+    model::Recording* const recording = context_.annotated();
+    if (recording == nullptr) return;
+    const auto caller = callers_.find(recording->remarks[step].request);
+    if (caller == callers_.end()) return;
+    const std::uint32_t writer = caller->second.committed[table];
+    recording->script_lines[step] = writer == 0 ? caller->second.line : writer;
+}
+
+void ScriptLines::observe(const sim::Step& step) {
+    model::Recording& recording = *context_.annotated();
+    const auto inherit = [&](sim::StepNumber from) {
+        const auto caller = callers_.find(from);
+        // A publish may lead to a delivery, which is no part of the publisher's line.
+        if (caller == callers_.end() ||
+            (recording.role(step.actor) == model::Role::actor && step.actor != caller->second.node))
+            return;
+        callers_[step.number] = caller->second;
+        recording.script_lines[step.number] = caller->second.line;
+    };
+    if (const auto own = positions_.find(sim::Process::current());
+        own != positions_.end() && own->second.node == step.actor &&
+        own->second.incarnation == step.incarnation) {
+        if (own->second.line == 0) return;
+        callers_[step.number] = own->second;
+        recording.script_lines[step.number] = own->second.line;
+        return;
+    }
+    // What a server, the network or a fault does belongs to the request or the work that led to it.
+    // A delivery, a restart and a resumption start something new.
+    const sim::Step* const cause = recording.find(step.cause);
+    if (cause == nullptr || step.as<sim::Resumed>() != nullptr ||
+        cause->as<sim::Crashed>() != nullptr || recording.role(step.actor) == model::Role::user)
+        return;
+    if (cause->subject == step.subject || cause->as<sim::Sent>() != nullptr ||
+        cause->as<sim::FaultFired>() != nullptr)
+        inherit(step.cause);
+}
+
+}  // namespace redeliver::script

@@ -1,0 +1,94 @@
+// `explore` finds the bug of each script, and passes its fix.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/cli/script_folder.h"
+#include "tests/source_root.h"
+
+namespace redeliver::cli {
+namespace script_search_test {
+
+using testing::AllOf;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+using ScriptSearch = ScriptFolder;
+
+std::string example(const std::string& name) {
+    return house::source_root() / "examples/scripts" / name;
+}
+
+TEST_F(ScriptSearch, ShowsTheGuiltyLineAndTheFixOfEachExample) {
+    struct Example {
+        std::string call;
+        std::string guilty;
+        std::string fix;
+    };
+    for (const auto& [call, guilty, fix] :
+         {Example{example("lease-without-token.js"), "SET status = 'done'", "fenced=true"},
+          {example("debounce-ack.js"), R"(redis.del("slot"))", "compares=true"},
+          {example("refund-totals.js"), "credit = credit - $2", "difference=true"}}) {
+        const Finished ran = command("explore " + call);
+        EXPECT_EQ(ran.exit_code, 1) << call;
+        EXPECT_THAT(on_one_line(ran.out), AllOf(HasSubstr(guilty), HasSubstr("passes set " + fix)));
+        EXPECT_THAT(broken_by(call + " --set " + fix), IsEmpty());
+        EXPECT_EQ(command("run " + call + " --set " + fix).exit_code, 0) << call;
+    }
+}
+
+TEST_F(ScriptSearch, OnlyTheOrderOfTheFourPromisesBreaks) {
+    EXPECT_EQ(command("run " + example("four-promises.json")).exit_code, 0);
+    EXPECT_THAT(broken_by(example("four-promises.js") + " --only crash"),
+                ElementsAre("replies_in_order"));
+}
+
+TEST_F(ScriptSearch, AnIdempotencyKeyIsNeededOnEveryBroker) {
+    for (const std::string broker : {"redis", "kafka", "rabbitmq", "sqs", "rocketmq", "pulsar"}) {
+        write("s.js", "broker('" + broker + R"('); queues({q: {}}); workload({runs: 2});
+            settings({keys: false}); messages((n) => ({cents: n}));
+            service("card", {state: {sum: 0}}, (charge, state) => void (state.sum += charge.cents));
+            consume("q", async (m) => {
+                await http("card", m, {key: cfg.keys ? m.id : undefined});
+                await m.ack();
+            });
+            promise.each("sum", (m, {card}) => card.sum !== 3 && `charges ${card.sum}`);)");
+        EXPECT_THAT(broken_by("s.js --only crash"), ElementsAre("sum")) << broker;
+        EXPECT_THAT(broken_by("s.js --only crash --set keys=true"), IsEmpty()) << broker;
+    }
+}
+
+TEST_F(ScriptSearch, MessagesWithDifferentKeysRaceForOneRow) {
+    for (const std::string broker : {"kafka", "sqs", "rocketmq", "pulsar"}) {
+        write("s.js",
+              "broker('" + broker + R"js('); queues({q: {ordered: true}}); workload({runs: 2});
+            schema(`CREATE TABLE total (n integer); INSERT INTO total VALUES (0)`);
+            consume("q", {count: 2}, async (m) => {
+                const {rows: [{n}]} = await db.query(`SELECT n FROM total`);
+                await db.query(`UPDATE total SET n = $1`, [n + 1]);
+                await m.ack();
+            });
+            promise.each("counts", (m, {total: [{n}], accepted}) => n < accepted.length && "is lost");)js");
+        EXPECT_THAT(broken_by("s.js --only lose_request"), ElementsAre("counts")) << broker;
+    }
+}
+
+// The second worker finishes within milliseconds, so a pause of a fixed length ends too late.
+TEST_F(ScriptSearch, APausedWorkerWakesUpWhileAnotherHasItsMessage) {
+    write("s.js", R"js(broker("sqs"); queues({q: {}}); workload({runs: 1});
+        schema("CREATE TABLE jobs (id text PRIMARY KEY, owner text, author text)");
+        consume("q", {count: 2}, async (m) => {
+            const me = uuid();
+            await db.query(`INSERT INTO jobs VALUES ($1, $2) ON CONFLICT (id)
+                            DO UPDATE SET owner = $2 WHERE jobs.author IS NULL`, [m.id, me]);
+            await work(m.id, 20);
+            await db.query("UPDATE jobs SET author = $2 WHERE id = $1 AND author IS NULL", [m.id, me]);
+            await m.ack();
+        });
+        promise.each("owner", (m, {jobs: [job]}) => job.owner !== job.author && "has a stale author");)js");
+    EXPECT_THAT(broken_by("s.js --only pause_past_timer"), ElementsAre("owner"));
+}
+
+}  // namespace script_search_test
+}  // namespace redeliver::cli
