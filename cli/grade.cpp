@@ -15,6 +15,7 @@
 #include "reports/text/words.h"
 #include "scenarios/json/nearest.h"
 #include "scenarios/json/printable.h"
+#include "scenarios/script/kind.h"
 #include "tester/process/not_testable.h"
 #include "tester/sandbox/view_plan.h"
 
@@ -46,6 +47,10 @@ Answer starter_in(const Exercise& exercise, const std::optional<std::string>& la
     if (exercise.story)
         throw UsageError(fmt::format(
             "the exercise {} is a story and has no code; remove --language", exercise.name));
+    if (exercise.script)
+        throw UsageError(
+            fmt::format("the exercise {} is a script, so it is in JavaScript; remove --language",
+                        exercise.name));
     for (const Answer& starter : starters)
         if (starter.language->name == *language) return starter;
     throw UsageError(fmt::format("--language: found '{}', allowed are python and node",
@@ -153,6 +158,7 @@ ExitCode write_exercise(const std::string& name, const std::string& folder,
         const std::string client = client_file(*starter.language);
         write(client, exercises::code_file(client));
     }
+    if (exercise.script) write("redeliver.d.ts", script::type_declarations());
     streams.out.print(
         fmt::format("Read {}, and then edit {}.\n", sheet_file(exercise), starter.file));
     return ExitCode::as_expected;

@@ -16,7 +16,7 @@ namespace redeliver::cli::exercises {
 struct Answer {
     std::string file;  ///< Its name, without the folder.
     std::string text = {};
-    const Language* language = nullptr;  ///< Null for a story.
+    const Language* language = nullptr;  ///< Null for a story or a script.
 };
 
 /// Settings that apply to every check while a class is graded.

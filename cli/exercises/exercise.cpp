@@ -42,6 +42,9 @@ Exercise read_exercise(const scenarios::EmbeddedFile& embedded) {
             {.kind = Value::Kind::text, .key = "name", .text = exercise.name});
         merge(*exercise.story, *story);
     }
+    if (const Value* const files = reader.take("script"))
+        exercise.script = {code_file(files->find("starter")->text),
+                           code_file(files->find("grader")->text)};
     if (const Value* const grading = reader.take("grading")) exercise.grading = *grading;
     if (const Value* const keeps = reader.take("keeps")) exercise.keeps = read_part(file, *keeps);
     if (const Value* const parts = reader.take("parts"))

@@ -30,12 +30,20 @@ struct Part {
     std::vector<scenarios::json::Value> checks = {};
 };
 
+/// The texts of an exercise whose answer is a script.
+struct Scripts {
+    std::string_view starter;
+    /// Declares the messages, tables, services and promises. The answer gives only the handlers.
+    std::string_view grader;
+};
+
 struct Exercise {
     std::string name = {};
     std::string title = {};
     std::vector<std::string> task = {};  ///< Paragraphs of Markdown.
-    /// The broken story that the student gets. Without one, the student gets a worker.
+    /// The broken story that the student gets. Without it or `script`, the student gets a worker.
     std::optional<scenarios::json::Value> story = {};
+    std::optional<Scripts> script = {};
     /// The settings that are taken from the student's story.
     std::vector<std::string> may_change = {};
     /// The values that all checks share. A check's own values override them.
@@ -46,6 +54,7 @@ struct Exercise {
     std::vector<Part> parts = {};
 
     std::uint64_t points() const;
+    bool is_simulated() const { return story || script; }
 };
 
 struct Language {

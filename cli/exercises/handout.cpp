@@ -13,17 +13,30 @@ namespace redeliver::cli::exercises {
 
 namespace {
 
-std::string proof_instructions(const Exercise& exercise, const Answer& starter) {
+std::string only_options(const Exercise& exercise) {
     std::string only;
     for (const scenarios::FaultVariant kind : faults_to_prove(exercise.grading))
         only += fmt::format(" --only {}", scenarios::info_of(kind).name);
+    return only;
+}
+
+std::string script_instructions(const Exercise& exercise, const Answer& starter) {
+    return fmt::format(
+        "Edit `{0}`, and run:\n\n"
+        "    redeliver explore {0} --no-hints{1}\n\n"
+        "The grader takes only the handlers and their helpers from your file. It supplies its own "
+        "messages, tables, services, faults and promises, and counts no `note`.\n",
+        starter.file, only_options(exercise));
+}
+
+std::string proof_instructions(const Exercise& exercise, const Answer& starter) {
     return fmt::format(
         "Open this exercise in the course's playground. Move, add and change steps until Prove "
         "passes, and save the story as `{0}`. Or edit that file, and run:\n\n"
         "    redeliver explore {0} --no-hints{1}\n\n"
         "The grader takes only `{2}` from your file, and runs the proof with its own tables, "
         "messages and promises.\n",
-        starter.file, only, fmt::join(exercise.may_change, "` and `"));
+        starter.file, only_options(exercise), fmt::join(exercise.may_change, "` and `"));
 }
 
 std::string story_instructions(const Exercise& exercise, const Answer& starter) {
@@ -67,6 +80,8 @@ std::string worker_instructions(const Exercise& exercise, const Answer& starter)
 std::vector<Answer> starters_of(const Exercise& exercise) {
     if (exercise.story)
         return {{.file = exercise.name + ".json", .text = scenarios::json::print(*exercise.story)}};
+    if (exercise.script)
+        return {{.file = exercise.name + ".js", .text = std::string(exercise.script->starter)}};
     std::vector<Answer> starters;
     for (const Language& language : languages()) {
         const std::string file = exercise.name + std::string(language.ending);
@@ -97,8 +112,9 @@ std::string task_sheet(const Exercise& exercise, const Answer& starter) {
         text += fmt::format("\nThis is true now. If you break it, you get no points: *{}*\n",
                             exercise.keeps->text);
     return text + "\n## What to do\n\n" +
-           (exercise.story ? story_instructions(exercise, starter)
-                           : worker_instructions(exercise, starter));
+           (exercise.script  ? script_instructions(exercise, starter)
+            : exercise.story ? story_instructions(exercise, starter)
+                             : worker_instructions(exercise, starter));
 }
 
 std::string client_file(const Language& language) {

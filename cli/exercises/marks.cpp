@@ -15,7 +15,7 @@ namespace {
 Failure check_part(const Exercise& exercise, const Part& part, const Answer& answer,
                    const Conditions& conditions, AnswerCoverage& coverage) {
     for (const scenarios::json::Value& check : part.checks)
-        if (Failure failure = exercise.story
+        if (Failure failure = exercise.is_simulated()
                                   ? check_story(exercise, check, answer, conditions, coverage)
                                   : check_worker(exercise, check, answer, conditions))
             return failure;

@@ -10,6 +10,7 @@
 #include "reports/text/words.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/format/reader.h"
+#include "scenarios/format/script_files.h"
 #include "scenarios/json/parse.h"
 #include "sim/ensure.h"
 
@@ -47,10 +48,23 @@ Value system_with(const Exercise& exercise, const Answer& answer) {
     return story;
 }
 
+/// Returns a story with the student's handlers inside the grader's script.
+Value script_with(const Exercise& exercise, const Answer& answer) {
+    Value story = scenarios::json::story_of_script(answer.text, answer.file);
+    std::vector<Value>& system = std::ranges::find(story.children, "system", &Value::key)->children;
+    std::ranges::find(system, scenarios::json::script_file_text, &Value::key)->key = "source";
+    system.push_back(
+        {.kind = Value::Kind::text, .key = "given", .text = std::string(exercise.script->grader)});
+    return story;
+}
+
 scenarios::Scenario scenario_of(const Value& story, const Answer& answer) {
     try {
-        return scenarios::read_scenario(scenarios::json::print(story), answer.file);
+        // The name of a script would have the text read as one.
+        return scenarios::read_scenario(scenarios::json::print(story),
+                                        story.find("name")->text + ".json");
     } catch (const scenarios::BadInput& error) {
+        if (error.place().pointer.empty() && scenarios::json::is_script_file(answer.file)) throw;
         // Drop the line number: it refers to the merged story, which the student never sees.
         throw scenarios::BadInput({.file = answer.file, .pointer = error.place().pointer},
                                   error.message());
@@ -115,7 +129,7 @@ void AnswerCoverage::add(const scenarios::Scenario& story, const scenarios::Cove
 
 Failure check_story(const Exercise& exercise, const Value& check, const Answer& answer,
                     const Conditions& conditions, AnswerCoverage& coverage) {
-    Value story = system_with(exercise, answer);
+    Value story = exercise.script ? script_with(exercise, answer) : system_with(exercise, answer);
     merge(story, exercise.grading);
     merge(story, check);
     sim::Duration longest_wait{0};

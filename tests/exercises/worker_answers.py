@@ -53,7 +53,30 @@ NODE_LAB = [
     ),
 ]
 
+SUBTRACT = "await db.query(`UPDATE payments SET credit = credit - $1 WHERE id = 'p'`, [m.total]);"
+
+
+def read_then_write(condition, lock=""):
+    return (
+        SUBTRACT,
+        f"""await db.transaction(async () => {{
+            const {{rows: [{{refunded}}]}} = await db.query(`SELECT refunded FROM payments {lock}`);
+            if ({condition}) await db.query(
+                `UPDATE payments SET refunded = $1, credit = credit - $2`, [m.total, m.total - refunded]);
+        }});""",
+    )
+
+
 WORKER_ANSWERS = {
+    "running-total.js": {
+        "starter": ([], []),
+        "repair": ([read_then_write("m.total > refunded", "FOR UPDATE")], "all"),
+        "no-lock": ([read_then_write("m.total > refunded")], ["repeat", "order"]),
+        "one-worker": ([read_then_write("m.total > refunded"), ("count: 2", "count: 1")], ["repeat", "order"]),
+        "any-order": ([read_then_write("true", "FOR UPDATE")], ["repeat"]),
+        "knows-the-answer": ([(SUBTRACT, "await db.query(`UPDATE payments SET credit = 970`);")], []),
+        "own-promise": ([("if (!allowed.includes(credit))", "if (false)")], []),
+    },
     "lab.py": {
         "starter": ([], ["ack", "share"]),
         "repair": ([KEY, CLAIM, dead_letter(3)], "all"),
