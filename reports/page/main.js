@@ -1,9 +1,9 @@
 // Puts the page together, and moves through it.
 //
 // The files of this folder are joined in this order: words.js, model.js, view.js, diagram.js,
-// verdict.js, tables.js, lag.js, panels.js, the files of the picture, main.js.
+// verdict.js, tables.js, lag.js, panels.js, script_panel.js, the files of the picture, main.js.
 
-const page = {trial: null, diagram: null, lag: null, picture: null, comparison: [], mark_raw: () => {}, is_open: false};
+const page = {trial: null, diagram: null, lag: null, picture: null, script: null, comparison: [], mark_raw: () => {}, is_open: false};
 
 /** The steps that are rows of the diagram, as the reader wants them. */
 function rows_of(trial, {detail, filter, only, focus}) {
@@ -280,6 +280,7 @@ function on_change(state, changed) {
     if (changed.has("filter")) mark_ledger(state.filter);
     if (changed.has("focus")) show_hops(trial, state.focus, state.step);
     if (changed.has("view") || changed.has("step")) show_picture(state);
+    if (changed.has("view") || changed.has("step")) page.script?.show(state.step, state.view === "picture" ? page.picture : null);
     if (["step", "detail", "scale", "view"].some((key) => changed.has(key))) {
         // The page opens at the verdict, not at the step.
         const follows = page.is_open && state.view !== "picture";
@@ -327,6 +328,7 @@ function begin() {
     );
     page.lag = new LagPlot(by_id("lag"), trial, go);
     page.lag.draw(view.state.scale);
+    if (about.script) page.script = new ScriptPanel(by_id("script"), trial, go);
     show_plan(trial);
     show_try(trial);
     show_paths(trial);

@@ -248,13 +248,16 @@ function show_why(trial) {
             step_link(line.step, String(line.step)),
             el("span", {class: "time"}, moment(line.at_us ?? step?.at_us ?? 0)),
             el("span", {class: "sign"}, signs[sign]),
-            el("span", {}, capital(trial, with_arrows(said(line.text, promise)))),
+            el("span", {}, capital(trial, with_arrows(said(line.text, promise))), !is_last && step?.script_line ? code_at(trial, step.script_line) : null),
         );
     });
     const is_race = promise.why.some((line) => line.side);
     const heads = el("p", {class: "race_heads"}, el("b", {}, "the held request"), el("b", {}, "the other request"));
     put(by_id("why"), el("h2", {}, "Why"), is_race ? heads : null, el("ol", {class: is_race ? "why race" : "why"}, ...lines));
 }
+
+/** The line of the script that a sentence is about. */
+const code_at = (trial, line) => el("code", {class: "source"}, `line ${line}: ${trial.about.script?.[line - 1]?.trim() ?? ""}`);
 
 /** The last sentence repeats the promise, which stands above. */
 const said = (text, promise) => text.replace(`, which breaks ${promise.name}: ${promise.sentence}`, ".");

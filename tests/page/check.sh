@@ -66,6 +66,7 @@ if wanted trials; then
     node "$here/brokers_test.mjs" "$chromium" "$redeliver" brokers
     node "$here/lag_test.mjs" "$chromium" "$redeliver" lag
     node "$here/worker_test.mjs" "$chromium" "$redeliver" worker
+    node "$here/script_test.mjs" "$chromium" "$redeliver" "$judge/node_modules/axe-core/axe.min.js" script
     node "$here/finding_test.mjs" "$chromium" "$redeliver" findings
 fi
 if wanted course; then
