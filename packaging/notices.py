@@ -3,7 +3,7 @@
 
 There is no list of libraries to keep up to date. The linker records the files that it read, and Ninja the
 headers that the compiler read. Each of those that is not ours must belong to a package with a copyright file,
-or to GCC, which need not come from Debian.
+to GCC, which need not come from Debian, or to QuickJS, which is compiled from its sources.
 """
 
 import argparse
@@ -91,6 +91,21 @@ def is_of_gcc(file: Path, folder: Path) -> bool:
     return file.is_relative_to(folder) or file.is_relative_to(headers) or file.name == "libstdc++.a"
 
 
+def quickjs_folder(inputs: set[Path]) -> Path | None:
+    """The sources of QuickJS, if the program has it. They may be in our own build folder or anywhere else."""
+    return next((file.parent for file in inputs if file.name == "quickjs.h"), None)
+
+
+def quickjs_notice(folder: Path) -> str:
+    licence = folder / "LICENSE"
+    if not licence.is_file():
+        fail(f"no notice for QuickJS: {licence} is missing; use the complete sources")
+    version = (folder / "VERSION").read_text().strip()
+    return section(
+        "QuickJS", f"Version {version}, from https://bellard.org/quickjs.\n\n{licence.read_text()}"
+    )
+
+
 def copyright_files(inputs: set[Path], build: Path, sysroot: Path | None) -> dict[str, Path]:
     # Libraries that were extracted for another processor have no dpkg database. The same package for this
     # machine has the same files, except for the name of the multiarch folder.
@@ -120,6 +135,8 @@ def main() -> None:
     inputs = inputs_of(build)
     if gcc := gcc_folder(inputs):
         inputs = {file for file in inputs if not is_of_gcc(file, gcc)}
+    if quickjs := quickjs_folder(inputs):
+        inputs = {file for file in inputs if file.parent != quickjs}
     files = copyright_files(inputs, build, options.sysroot and options.sysroot.resolve())
 
     # The packages of one source share their copyright file.
@@ -131,6 +148,8 @@ def main() -> None:
     notices = "".join(section(f"Packages: {' '.join(each)}", text) for text, each in packages_by_text.items())
     if gcc:
         notices += gcc_notice(gcc)
+    if quickjs:
+        notices += quickjs_notice(quickjs)
     notices += section("Apache Kafka", KAFKA)
     cache = (options.build / "CMakeCache.txt").read_text()
     if page := re.search(r"^REDELIVER_PLAYGROUND:\w+=(.+)$", cache, re.MULTILINE):

@@ -33,7 +33,7 @@ check_notices() {
         libjemalloc zlib1g libsnappy liblz4 libzstd libpcre2 libyaml libssl; do
         grep --quiet "^Packages:.* $name" "$1" || fail "$1 has no notice for $name"
     done
-    for name in 'Apache Kafka' /usr/share/common-licenses/{LGPL-2.1,GPL-3,Apache-2.0}; do
+    for name in 'Apache Kafka' QuickJS /usr/share/common-licenses/{LGPL-2.1,GPL-3,Apache-2.0}; do
         grep --quiet --line-regexp "$name" "$1" || fail "$1 has no section $name"
     done
 }
