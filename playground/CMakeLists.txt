@@ -7,10 +7,11 @@ target_link_libraries(redeliver_playground PUBLIC redeliver_reports)
 if(EMSCRIPTEN)
     add_executable(simulator wasm_main.cpp)
     set_target_properties(simulator PROPERTIES SUFFIX .wasm)
-    target_link_libraries(simulator PRIVATE redeliver_playground)
+    target_link_libraries(simulator PRIVATE redeliver_playground redeliver_scripts)
     # With -O1, Emscripten does not run its Binaryen, which is too old; build.sh runs a newer one.
     # That and the page define the imports, and pack.mjs checks that there are no others.
-    target_link_options(simulator PRIVATE -O1 --no-entry -sSTANDALONE_WASM
+    # build.sh needs the names of the functions, and then removes them.
+    target_link_options(simulator PRIVATE -O1 --profiling-funcs --no-entry -sSTANDALONE_WASM
         -sERROR_ON_UNDEFINED_SYMBOLS=0 -sWARN_ON_UNDEFINED_SYMBOLS=0
         -sALLOW_MEMORY_GROWTH -sINITIAL_MEMORY=64MB -sMAXIMUM_MEMORY=1GB -sSTACK_SIZE=2MB)
 endif()

@@ -5,14 +5,18 @@
 #include <algorithm>
 #include <charconv>
 #include <new>
+#include <utility>
 
 #include "explore/trial/judgement.h"
+#include "explore/trial/knobs.h"
 #include "playground/trials.h"
 #include "scenarios/build_info.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/catalog/starter.h"
 #include "scenarios/format/codec.h"
 #include "scenarios/format/reader.h"
+#include "scenarios/format/script_files.h"
+#include "scenarios/format/setting_list.h"
 #include "scenarios/format/story_text.h"
 #include "scenarios/json/parse.h"
 #include "scenarios/json/printable.h"
@@ -53,22 +57,70 @@ std::string included_story(const std::string& name) {
     return scenarios::text_to_edit(*text);
 }
 
-Json error_json(const std::string& message, const scenarios::Place& place = {}) {
-    // Return a line number only for an error in the story file. The editor cannot point to an error
-    // elsewhere, such as in a setting.
-    const bool is_in_story = place.file == story_file;
-    return {{"message", is_in_story || place.file.empty() ? message : text(place) + ": " + message},
-            {"line", is_in_story ? place.line : 0},
-            {"pointer", is_in_story ? place.pointer : ""}};
+/// The text in the editor: a story, or a script with its `--set` arguments.
+struct Source {
+    std::string text;
+    std::string file{story_file};
+    std::vector<std::string> settings;
+
+    bool is_script() const { return file != story_file; }
+};
+
+Source source_in(Reader& in) {
+    Source source;
+    source.text = in.text("text").value_or("");
+    if (const auto file = in.text("file")) {
+        // The name may come from a link, and it goes into commands.
+        source.file = scenarios::json::story_name_of(*file) + ".js";
+        source.settings = in.text_list("settings");
+    }
+    return source;
+}
+
+OpenStory open_story(const Source& source) {
+    scenarios::Scenario story = scenarios::read_scenario(source.text, source.file);
+    scenarios::apply_settings(story, source.settings);
+    std::string file = source.is_script() ? source.file : story.name + ".json";
+    return {std::move(story), std::move(file), source.settings};
+}
+
+Json error_json(const std::string& message) { return {{"message", message}}; }
+
+Json error_json(const BadInput& error, const Source& source) {
+    // The editor cannot point to an error outside its text, such as in a setting.
+    const scenarios::Place& place = error.place();
+    if (place.file != source.file)
+        return error_json((place.file.empty() ? "" : text(place) + ": ") + error.message());
+    return {{"message", error.message()},
+            {"line", place.line},
+            {"column", place.column},
+            {"pointer", source.is_script() ? "" : place.pointer}};
+}
+
+Json settings_json(const scenarios::Scenario& story) {
+    return reports::json_list(scenarios::knobs_of(story), [](const scenarios::Knob& knob) {
+        return Json{{"path", knob.path},
+                    {"value", knob.value},
+                    {"words", std::vector<std::string>(knob.words.begin(), knob.words.end())}};
+    });
 }
 
 /// Validates a story. The result has the parsed JSON even if the story is invalid, so that the page
-/// can still show its steps.
-Json check(const std::string& text) {
-    Json result{{"json", print(scenarios::json::parse(text, story_file))}};
+/// can still show its steps. For a script, it has the defaults even if a setting is invalid.
+Json check(const Source& source) {
+    Json result = source.is_script()
+                      ? Json{{"file", source.file}}
+                      : Json{{"json", print(scenarios::json::parse(source.text, story_file))}};
     try {
-        const scenarios::Scenario story = scenarios::read_scenario(text, story_file);
+        scenarios::Scenario story = scenarios::read_scenario(source.text, source.file);
         result.add("name", story.name);
+        if (source.is_script()) {
+            result.add("about", story.story);
+            result.add("defaults", settings_json(story));
+            result.add("warnings", system_of(story).warnings());
+            scenarios::apply_settings(story, source.settings);
+            result.add("settings", settings_json(story));
+        }
         Json promises = Json::list();
         for (const properties::PromiseInfo& each : system_of(story).promises())
             if (expected_of(story, each.name) != scenarios::Expected::nothing)
@@ -76,7 +128,7 @@ Json check(const std::string& text) {
         result.add("promises", promises);
         result.add("ignored", system_of(story).ignored_keys(story));
     } catch (const BadInput& error) {
-        result.add("mistake", error_json(error.message(), error.place()));
+        result.add("mistake", error_json(error, source));
     }
     return result;
 }
@@ -100,18 +152,18 @@ std::vector<scenarios::FaultVariant> kinds_in(Reader& in) {
     return kinds;
 }
 
-Json dispatch(Reader& in, const Progress& progress) {
+Json dispatch(Reader& in, const Source& source, const Progress& progress) {
     const std::string verb = in.text("do").value_or("");
     if (verb == "list") return catalogue();
     if (verb == "open") return {{"text", included_story(in.text("name").value_or(""))}};
-    const std::string text = in.text("text").value_or("");
-    if (verb == "check") return check(text);
-    if (verb == "set") return {{"text", scenarios::text_with_settings(text, in.text_list("set"))}};
-    const scenarios::Scenario story = scenarios::read_scenario(text, story_file);
+    if (verb == "check") return check(source);
+    if (verb == "set")
+        return {{"text", scenarios::text_with_settings(source.text, in.text_list("set"))}};
+    const OpenStory story = open_story(source);
     if (verb == "run") return run_seeds(story, progress);
     if (verb == "prove") return prove(story, kinds_in(in), progress);
     if (verb == "crash")
-        return crash_trial(story, in.text("line").value_or(""),
+        return crash_trial(story.story, in.text("line").value_or(""),
                            in.text("side") == "after" ? "after" : "before");
     if (verb == "replay") return replay(story, trial_in(in));
     if (verb != "explain") refuse(verb, "request");
@@ -124,13 +176,15 @@ Json dispatch(Reader& in, const Progress& progress) {
 
 std::string answer(std::string_view request, const Progress& progress) {
     Json error;
+    Source source;
     try {
         const std::string file = "the request";
         const scenarios::json::Value root = scenarios::json::parse(request, file);
         Reader in(file, root);
-        return dispatch(in, progress).text();
+        source = source_in(in);
+        return dispatch(in, source, progress).text();
     } catch (const BadInput& bad) {
-        error = error_json(bad.message(), bad.place());
+        error = error_json(bad, source);
     } catch (const sim::PlanError& bad) {
         error = error_json(fmt::format("fault {} of the plan: {}", bad.fault() + 1, bad.what()));
     } catch (const std::bad_alloc&) {

@@ -12,7 +12,8 @@ namespace redeliver::playground {
 using Progress = std::function<void(std::uint64_t done, std::uint64_t total)>;
 
 /// Answers a JSON request, which page/engine.js describes, with a JSON object. Bad input and every
-/// other failure give {"error": {"message", "line", "pointer"}}.
+/// other failure give {"error": {"message"}}. A mistake in the editor's text also has "line",
+/// "column" and "pointer".
 std::string answer(std::string_view request, const Progress& progress);
 
 }  // namespace redeliver::playground

@@ -55,15 +55,20 @@ Json promises_json(const Scenario& story, const std::vector<Counts>& promises,
     return list;
 }
 
-std::string command_for(std::string_view verb, const Scenario& story) {
-    return fmt::format("redeliver {} {}", verb, reports::shell_word(story.name + ".json"));
+std::string set_options(const std::vector<std::string>& settings) {
+    std::string options;
+    for (const std::string& setting : settings) options += " --set " + reports::shell_word(setting);
+    return options;
 }
 
-std::string replay_command(const Scenario& story, const TrialChoice& choice) {
-    std::string command = fmt::format("{} --seed {}", command_for("replay", story), choice.seed);
-    for (const std::string& setting : choice.settings)
-        command += " --set " + reports::shell_word(setting);
-    return command;
+std::string command_for(std::string_view verb, const OpenStory& open) {
+    return fmt::format("redeliver {} {}{}", verb, reports::shell_word(open.file),
+                       set_options(open.settings));
+}
+
+std::string replay_command(const OpenStory& open, const TrialChoice& choice) {
+    return fmt::format("{} --seed {}{}", command_for("replay", open), choice.seed,
+                       set_options(choice.settings));
 }
 
 struct Trial {
@@ -79,14 +84,25 @@ Trial run_trial(scenarios::TrialRunner& runner, Scenario story, const TrialChoic
     return {make_case(story, plan, choice.seed, result), std::move(result)};
 }
 
-Json violation_json(const reports::TracePromise& promise) {
+/// The script's line at which a step happens, or 0 if it has none or the trace omits the step.
+std::uint32_t script_line_at(const reports::Trace& trace, sim::StepNumber number) {
+    const auto step = std::ranges::find(trace.steps, number, &reports::TraceStep::number);
+    return step == trace.steps.end() ? 0 : step->script_line;
+}
+
+Json violation_json(const reports::Trace& trace, const reports::TracePromise& promise) {
     // Leave out the last sentence, which only repeats the evidence.
     Json why = Json::list();
-    for (std::size_t at = 0; at + 1 < promise.why.size(); ++at) why.add(promise.why[at].text);
+    Json lines = Json::list();
+    for (std::size_t at = 0; at + 1 < promise.why.size(); ++at) {
+        why.add(promise.why[at].text);
+        lines.add(script_line_at(trace, promise.why[at].step));
+    }
     return {{"name", promise.name},
             {"is_required", promise.expected != "nothing"},
             {"evidence", promise.subject + (promise.subject.empty() ? "" : " ") + promise.evidence},
-            {"why", why}};
+            {"why", why},
+            {"lines", lines}};
 }
 
 Json places_json(const reports::Trace& trace) {
@@ -122,7 +138,8 @@ Json rejection_json(const scenarios::Rejection& rejection) {
 
 }  // namespace
 
-Json run_seeds(const Scenario& story, const Progress& progress) {
+Json run_seeds(const OpenStory& open, const Progress& progress) {
+    const Scenario& story = open.story;
     std::uint64_t begun = 0;
     const auto attend = [&](const scenarios::Whereabouts& trial) {
         if (trial.at == sim::Instant{})
@@ -153,12 +170,13 @@ Json run_seeds(const Scenario& story, const Progress& progress) {
             {"notes", design_notes(story, result.coverage)},
             {"unreached", unreached_json(story, result.coverage)},
             {"promises", promises_json(story, result.promises, first)},
-            {"command", command_for("run", story)}};
+            {"command", command_for("run", open)}};
 }
 
-Json prove(const Scenario& story, std::vector<scenarios::FaultVariant> kinds,
+Json prove(const OpenStory& open, std::vector<scenarios::FaultVariant> kinds,
            const Progress& progress) {
-    std::string command = command_for("explore", story);
+    const Scenario& story = open.story;
+    std::string command = command_for("explore", open);
     std::ranges::sort(kinds);
     kinds.erase(std::ranges::unique(kinds).begin(), kinds.end());
     for (const scenarios::FaultVariant kind : kinds)
@@ -221,38 +239,38 @@ Json crash_trial(const Scenario& story, const std::string& path, std::string_vie
         {}, "this step never runs in seed 1 without another fault, so one crash cannot come there");
 }
 
-Json replay(const Scenario& story, const TrialChoice& choice) {
+Json replay(const OpenStory& open, const TrialChoice& choice) {
     scenarios::TrialRunner runner;
-    const Trial trial = run_trial(runner, story, choice, scenarios::Level::everything);
+    const Trial trial = run_trial(runner, open.story, choice, scenarios::Level::everything);
     const auto no_tables = [](sim::StepNumber, sim::StepNumber, const scenarios::StateVisitor&) {};
     const reports::Trace trace =
         reports::trace_of({trial.recorded.scenario, trial.recorded.plan, choice.seed, trial.result},
                           no_tables, {}, {.most = 1});
     Json broken = Json::list();
     for (const reports::TracePromise& each : trace.promises)
-        if (each.verdict == "violated") broken.add(violation_json(each));
+        if (each.verdict == "violated") broken.add(violation_json(trace, each));
     return {{"fingerprint", fmt::format("{:016x}", trial.result.fingerprint)},
-            {"command", replay_command(story, choice)},
+            {"command", replay_command(open, choice)},
             {"is_conclusive", explore::is_conclusive(trial.result)},
             {"places", places_json(trace)},
             {"broken", broken}};
 }
 
-Json explain(const Scenario& story, const TrialChoice& choice,
+Json explain(const OpenStory& open, const TrialChoice& choice,
              const std::optional<std::string>& promise, bool gives_hints,
              const Progress& progress) {
     scenarios::TrialRunner runner;
     std::uint64_t begun = 0;
     runner.attend([&](const scenarios::Whereabouts&) { progress(begun++, 0); });
     const scenarios::Case recorded =
-        run_trial(runner, story, choice, scenarios::Level::ledger).recorded;
+        run_trial(runner, open.story, choice, scenarios::Level::ledger).recorded;
     const auto hints = gives_hints ? scenarios::Hints::given : scenarios::Hints::hidden;
     auto explained = promise ? explore::explain_briefly(runner, recorded, *promise, explore::brief,
-                                                        hints, &story)
+                                                        hints, &open.story)
                              : std::nullopt;
     if (!explained) {
         const reports::Trace trace = reports::traced_case(
-            runner, recorded, {}, replay_command(story, choice), scenarios::Hints::hidden);
+            runner, recorded, {}, replay_command(open, choice), scenarios::Hints::hidden);
         return {{"page", html(trace)}, {"fixes", Json::list()}};
     }
     explained->file = "shrunk.json";
@@ -260,7 +278,7 @@ Json explain(const Scenario& story, const TrialChoice& choice,
     const auto broken = std::ranges::find(trace.promises, *promise, &reports::TracePromise::name);
     return {
         {"page", html(trace)},
-        {"violation", violation_json(*broken)},
+        {"violation", violation_json(trace, *broken)},
         {"places", places_json(trace)},
         {"needs_fault", !trace.faults.empty()},
         {"shrunk", write_case(explained->shrunk.best)},

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "playground/requests.h"
+#include "scenarios/script/kind.h"
 
 namespace {
 
@@ -28,6 +29,7 @@ extern "C" {
 
 /// Answers the request in the buffer. Returns JSON, as ASCII text that ends in a zero byte.
 [[clang::export_name("answer")]] const char* answer_request() {
+    redeliver::script::use_quickjs();
     buffer() = redeliver::playground::answer(buffer(), [](std::uint64_t done, std::uint64_t total) {
         report_progress(static_cast<double>(done), static_cast<double>(total));
     });

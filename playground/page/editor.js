@@ -1,19 +1,23 @@
 // The story that the user edits, as lists of steps or as text. The text is what counts, and the lists follow it.
+// A script has no lists, but a form for its settings.
+
+/** @typedef {"steps" | "typing" | "settings" | "undo" | "opened" | "other"} EditOrigin */
 
 class Editor {
     /**
      * @param {Engine} engine It does nothing else, so that a check never waits for a proof.
-     * @param {(origin: string) => void} onChange
+     * @param {(origin: EditOrigin) => void} onChange
      */
     constructor(engine, onChange) {
         this.engine = engine;
         this.onChange = onChange;
-        this.text = "";
-        /** The last valid name, for the saved file. */
+        /** @type {Source} */
+        this.source = {text: ""};
+        /** The last valid name of a story. */
         this.name = "story";
-        /** @type {string[]} Earlier texts, also those of other stories. */
+        /** @type {Source[]} Earlier texts, also those of other stories. */
         this.history = [];
-        /** @type {Checked | undefined} Nothing if the text is no JSON. */
+        /** @type {Checked | undefined} Nothing if a story's text is no JSON. */
         this.checked = undefined;
         /** @type {Mistake | undefined} */
         this.mistake = undefined;
@@ -23,27 +27,42 @@ class Editor {
         this.wantsText = false;
         this.isTyping = false;
         this.canShowSteps = false;
-        /** @type {HTMLTextAreaElement} */
-        this.area = byId("text");
-        this.steps = new StepEditor(byId("steps"), (story) => this.change(JSON.stringify(story), "steps"));
+        this.area = new TextEditor(byId("text"), {
+            onType: (text) => this.change({...this.source, text}, "typing"),
+            onBlur: () => (this.isTyping = false),
+        });
+        this.steps = new StepEditor(byId("steps"), (story) => this.change({text: JSON.stringify(story)}, "steps"));
+        this.settings = new ScriptSettings(byId("settings"), (settings) => this.change({...this.source, settings}, "settings"));
 
-        this.area.addEventListener("input", () => this.change(this.area.value, "typing"));
-        this.area.addEventListener("blur", () => (this.isTyping = false));
-        this.area.addEventListener("scroll", () => this.markLine());
         byId("show-steps").addEventListener("click", () => this.choose(false));
         byId("show-text").addEventListener("click", () => this.choose(true));
         byId("undo").addEventListener("click", () => this.change(this.history.pop(), "undo"));
     }
 
+    get text() {
+        return this.source.text;
+    }
+
+    get isScript() {
+        return this.source.file !== undefined;
+    }
+
+    /** The name for the saved file, as the page's commands have it. */
+    get fileName() {
+        return this.isScript ? (this.checked?.file ?? "mine.js") : `${this.name}.json`;
+    }
+
     /**
-     * @param {string} text
-     * @param {"steps" | "typing" | "undo" | "opened" | "other"} origin
+     * @param {Source} source
+     * @param {EditOrigin} origin
      */
-    change(text, origin = "other") {
+    change(source, origin = "other") {
         const continuesTyping = origin === "typing" && this.isTyping;
-        if (origin !== "undo" && !continuesTyping && this.text) this.history.push(this.text);
+        if (origin !== "undo" && !continuesTyping && this.text) this.history.push(this.source);
         this.isTyping = origin === "typing";
-        this.text = text;
+        this.source = source;
+        // A script's check can take a second, and a key that is pressed meanwhile must edit the new text.
+        if (origin !== "typing" && origin !== "steps") this.area.show(this.text, this.isScript);
         byId("undo").disabled = this.history.length === 0;
         this.ready = this.check(++this.version, origin);
         this.onChange(origin);
@@ -52,7 +71,7 @@ class Editor {
 
     /**
      * @param {number} version
-     * @param {string} origin
+     * @param {EditOrigin} origin
      */
     async check(version, origin) {
         if (origin === "typing") await new Promise((resolve) => setTimeout(resolve, 250));
@@ -61,7 +80,7 @@ class Editor {
         let checked;
         let mistake;
         try {
-            checked = await this.engine.ask({do: "check", text: this.text});
+            checked = await this.engine.ask({do: "check", ...this.source});
             // The lists give one long line, so only the laid-out text has the right line for a mistake.
             if (origin === "steps" && checked.mistake) checked = await this.engine.ask({do: "check", text: checked.json});
             mistake = checked.mistake;
@@ -71,13 +90,16 @@ class Editor {
         if (version !== this.version) return;
         Object.assign(this, {checked, mistake});
         this.name = checked?.name ?? this.name;
-        if (origin === "steps" && checked) this.text = checked.json;
-        if (origin !== "typing") this.area.value = this.text;
-        const story = checked && JSON.parse(checked.json);
+        if (origin === "steps" && checked) this.source = {text: checked.json};
+        if (origin === "steps") this.area.show(this.text, false);
+        const story = checked?.json && JSON.parse(checked.json);
         this.canShowSteps = StepEditor.canShow(story);
         if (this.canShowSteps) this.steps.show(story);
+        if (this.isScript) this.settings.show(this.source.settings, checked, origin === "typing" || origin === "settings");
         if (origin === "typing") this.wantsText = true;
-        fill(byId("about"), typeof story?.story === "string" && story.story);
+        // While a script is half typed, the text above it stays, so that the editor does not jump.
+        if (!this.isScript) fill(byId("about"), typeof story?.story === "string" && story.story);
+        else if (checked?.about || origin !== "typing") fill(byId("about"), checked?.about);
         this.draw();
     }
 
@@ -88,38 +110,42 @@ class Editor {
     }
 
     draw() {
-        const {mistake, checked} = this;
+        const {mistake, checked, isScript} = this;
         const showsText = this.wantsText || !this.canShowSteps;
+        byId("views").hidden = isScript;
+        byId("settings").hidden = byId("script-help").hidden = !isScript;
         byId("show-steps").disabled = !this.canShowSteps;
         byId("show-steps").ariaPressed = String(!showsText);
         byId("show-text").ariaPressed = String(showsText);
         byId("steps").hidden = byId("keys").hidden = showsText;
-        byId("text-view").hidden = !showsText;
+        byId("text").hidden = !showsText;
+        byId("crash-help").hidden = !this.canShowSteps;
         const isMarked = this.steps.mark(showsText ? undefined : mistake);
-        byId("mistake").hidden = !mistake || isMarked;
+        this.showMistake(mistake);
+        byId("mistake").hidden ||= isMarked;
+        const {ignored = [], warnings = []} = checked ?? {};
+        fill(
+            byId("ignored"),
+            ignored.length > 0 && `These values have no effect here: ${ignored.join(", ")}.`,
+            warnings.map((warning) => ` Warning: ${warning}.`),
+        );
+        if (checked?.promises) fill(byId("promised"), checked.promises.map((sentence) => tag("li", {}, sentence)));
+    }
+
+    /** @param {Mistake | undefined} mistake From a check, or from a trial that reached a wrong line of a script. */
+    showMistake(mistake) {
+        byId("mistake").hidden = !mistake;
         fill(
             byId("mistake"),
-            mistake?.line > 0 && button(`Line ${mistake.line}`, () => this.goToLine(mistake.line)),
+            mistake?.line > 0 && button(`Line ${mistake.line}`, () => this.goTo(mistake)),
             mistake && ` ${mistake.pointer ? `${mistake.pointer}: ` : ""}${mistake.message}`,
         );
-        const ignored = checked?.ignored ?? [];
-        fill(byId("ignored"), ignored.length > 0 && `These values have no effect here: ${ignored.join(", ")}.`);
-        if (checked?.promises) fill(byId("promised"), checked.promises.map((sentence) => tag("li", {}, sentence)));
-        this.markLine();
+        this.area.mark(mistake);
     }
 
-    markLine() {
-        const line = this.mistake?.line ?? 0;
-        byId("wrong-line").hidden = line === 0;
-        byId("wrong-line").style.top = `calc(${line - 1} * var(--line) + var(--inset) - ${this.area.scrollTop}px)`;
-    }
-
-    /** @param {number} line From 1. */
-    goToLine(line) {
-        this.choose(true);
-        const start = this.area.value.split("\n", line - 1).reduce((sum, each) => sum + each.length + 1, 0);
-        this.area.focus();
-        this.area.setSelectionRange(start, start);
-        this.area.scrollTop = (line - 4) * parseFloat(getComputedStyle(this.area).lineHeight);
+    /** @param {Pick<Mistake, "line" | "column">} place */
+    goTo(place) {
+        if (byId("text").hidden) this.choose(true);
+        this.area.goTo(place);
     }
 }

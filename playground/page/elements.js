@@ -89,7 +89,7 @@ function copyLine(label, text) {
  * @param {string} text
  */
 function saveFile(name, text) {
-    const address = URL.createObjectURL(new Blob([text], {type: "application/json"}));
+    const address = URL.createObjectURL(new Blob([text], {type: name.endsWith(".js") ? "text/javascript" : "application/json"}));
     tag("a", {href: address, download: name}).click();
     setTimeout(() => URL.revokeObjectURL(address), 60_000);
 }

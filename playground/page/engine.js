@@ -1,20 +1,25 @@
 // The page's side of the simulator: it loads the module, and sends requests to a worker.
 
 /**
- * Each request has a member `do`. All but the first two also have the story as `text`.
+ * Each request has a member `do`. All but the first two also have the members of a Source.
  *
  *     list                                 {systems: [{name, stories}], build}
  *     open     name                        {text}
  *     check                                Checked
- *     set      set                         {text}, with the settings applied
+ *     set      set                         {text}, with the settings applied; not for a script
  *     run                                  Search
  *     prove    only                        Search
  *     crash    line, side                  TrialChoice
  *     replay   seed, set                   Replayed
  *     explain  seed, set, promise, hints   Explained
  *
- * @typedef {{message: string, line?: number, pointer?: string}} Mistake
- * @typedef {{json: string, mistake?: Mistake, name?: string, promises?: string[], ignored?: string[]}} Checked
+ * @typedef {{text: string, file?: string, settings?: string[]}} Source A script has a `file` and `--set` arguments.
+ * @typedef {{message: string, line?: number, column?: number, pointer?: string}} Mistake
+ * @typedef {{path: string, value: string, words: string[]}} Knob
+ * @typedef {{
+ *     json?: string, mistake?: Mistake, name?: string, promises?: string[], ignored?: string[],
+ *     file?: string, about?: string, defaults?: Knob[], settings?: Knob[], warnings?: string[],
+ * }} Checked A story has `json`, and a script has the members from `file` on.
  * @typedef {{seed: string, set: string[], promise?: string}} TrialChoice
  * @typedef {{
  *     name: string, sentence: string, is_required: boolean, held: number, violated: number, excused: number,
@@ -26,7 +31,7 @@
  *     promises: PromiseCounts[], command: string,
  * }} Search
  * @typedef {{line: string, side: "before" | "during" | "after", label: string}} FaultPlace
- * @typedef {{name: string, is_required: boolean, evidence: string, why: string[]}} Violation
+ * @typedef {{name: string, is_required: boolean, evidence: string, why: string[], lines: number[]}} Violation
  * @typedef {{fingerprint: string, command: string, is_conclusive: boolean, places: FaultPlace[], broken: Violation[]}} Replayed
  * @typedef {{
  *     is_proven: boolean, summary: string, proof: string, also_breaks: string[], set: string[],

@@ -1,8 +1,10 @@
 // Links that hold a story and a trial. All of it is after the #, which a browser sends to no server.
 
-/** @typedef {{text: string, trial?: TrialChoice, from?: string}} Shared `from` is such as "exercise=step-order". */
+/** @typedef {Source & {trial?: TrialChoice, from?: string}} Shared `from` is such as "exercise=step-order". */
 
 const linkStart = "#story=1.";
+/** An older playground refuses this version, and does not take the script for a broken story. */
+const scriptLinkStart = "#story=2.";
 const longestLink = 32_000;
 /** A short link can unpack to a thousand times its size. */
 const mostLinkBytes = 256_000;
@@ -15,7 +17,8 @@ async function writeLink(shared) {
     const plain = new Blob([JSON.stringify(shared)]);
     const packed = await new Response(plain.stream().pipeThrough(new CompressionStream("deflate"))).arrayBuffer();
     const binary = Array.from(new Uint8Array(packed), (byte) => String.fromCharCode(byte)).join("");
-    const hash = linkStart + btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+    const start = shared.file === undefined ? linkStart : scriptLinkStart;
+    const hash = start + btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
     if (plain.size > mostLinkBytes || hash.length > longestLink)
         throw new Refusal({message: "this story is too large for a link; save it and send the file"});
     return hash;
@@ -30,7 +33,8 @@ async function readLink(hash) {
     const refusal = (message) => new Refusal({message: `this link ${message}`});
     if (hash.length > longestLink)
         throw refusal(`is too large: it has ${grouped(hash.length)} characters, and ${grouped(longestLink)} are allowed`);
-    if (!hash.startsWith(linkStart)) throw refusal("is damaged, or was made by a newer playground");
+    const isScript = hash.startsWith(scriptLinkStart);
+    if (!isScript && !hash.startsWith(linkStart)) throw refusal("is damaged, or was made by a newer playground");
     let shared;
     try {
         const packed = new Blob([bytesOf(hash.slice(linkStart.length))]);
@@ -48,8 +52,10 @@ async function readLink(hash) {
     }
     /** @param {unknown} value */
     const isText = (value) => typeof value === "string";
-    const {text, trial, from} = shared ?? {};
+    const {text, file, settings, trial, from} = shared ?? {};
     const isTrial = isText(trial?.seed) && Array.isArray(trial.set) && [trial.promise ?? "", ...trial.set].every(isText);
     if (!isText(text) || (trial !== undefined && !isTrial)) throw refusal("holds no story");
-    return {text, from: isText(from) ? from : "", trial: trial && {seed: trial.seed, set: trial.set, promise: trial.promise}};
+    if (isScript && !(isText(file) && Array.isArray(settings) && settings.every(isText))) throw refusal("holds no script");
+    const source = isScript ? {text, file, settings} : {text};
+    return {...source, from: isText(from) ? from : "", trial: trial && {seed: trial.seed, set: trial.set, promise: trial.promise}};
 }

@@ -25,6 +25,8 @@ class Playground {
         this.marks = this.editor.steps.marks;
         /** @type {CourseStories | null} */
         this.course = JSON.parse(byId("course").textContent);
+        /** @type {{name: string, text: string}[]} From examples/scripts. */
+        this.scripts = JSON.parse(byId("examples").textContent);
         /** @type {TrialChoice | undefined} The trial that is shown. */
         this.trial = undefined;
         /** The lesson or exercise that the story comes from, such as "lesson=saga". */
@@ -52,7 +54,7 @@ class Playground {
         byId("find").addEventListener("change", () => {
             const name = byId("find").value.trim();
             byId("find").value = "";
-            if (name) this.attempt(() => this.open(`#name=${name}`));
+            if (name) this.attempt(() => this.open(name.endsWith(".js") ? `#script=${name.slice(0, -3)}` : `#name=${name}`));
         });
         addEventListener("hashchange", () => this.attempt(() => this.open(location.hash)));
     }
@@ -66,12 +68,14 @@ class Playground {
             byId("stories"),
             tag("option", {value: "", hidden: true}, "Open a story…"),
             group("Start here", "name", [...designs].map(([name, title]) => ({name, title}))),
+            group("Scripts in JavaScript", "script", this.scripts.map(({name}) => ({name, title: `${name}.js`}))),
             group("Exercises", "exercise", this.course?.exercises),
             group("Lessons", "lesson", this.course?.lessons),
         );
         fill(
             byId("story-names"),
             systems.flatMap((/** @type {{name: string, stories: string[]}} */ {name, stories}) => stories.map((story) => option(story, name))),
+            this.scripts.map(({name}) => option(`${name}.js`, "script")),
         );
         byId("home").hidden = !this.course;
         fill(byId("build"), `redeliver ${build}. The simulator runs in this page, and nothing is sent anywhere.`);
@@ -107,7 +111,7 @@ class Playground {
     }
 
     /**
-     * @param {string} hash #name=, #lesson=, #exercise= or #story=, and what follows.
+     * @param {string} hash #name=, #script=, #lesson=, #exercise= or #story=, and what follows.
      * @param {boolean} setsAddress
      */
     async open(hash, setsAddress = true) {
@@ -116,20 +120,30 @@ class Playground {
         const asked = kind === "story" ? await readLink(hash) : {from: `${kind}=${name}`};
         const entry = this.courseStory(asked.from);
         /** @type {Shared} */
-        const story = kind === "story" ? asked : kind === "name" ? await this.editor.engine.ask({do: "open", name}) : entry;
-        if (!story) throw new Refusal({message: "this link names no story, lesson or exercise of this page"});
+        const story = kind === "story" ? asked : kind === "name" ? await this.editor.engine.ask({do: "open", name}) : (entry ?? this.example(asked.from));
+        if (!story) throw new Refusal({message: "this link names no story, script, lesson or exercise of this page"});
         this.from = entry ? asked.from : "";
         this.editor.wantsText = false;
         fill(byId("task"), (entry?.task ?? []).map((paragraph) => tag("p", {}, paragraph)));
         if (entry) this.offerFaults(entry.only);
         else if (byId("faults").value !== "crash,lose_reply") this.offerFaults([]);
-        await this.editor.change(story.text, "opened");
+        const {text, file, settings} = story;
+        await this.editor.change({text, file, settings}, "opened");
         byId("stories").value = `${kind}=${name}`;
         byId("stories").value ||= "";
         if (setsAddress) history.replaceState(null, "", hash);
         // On a phone, the results otherwise begin below the whole editor.
         byId("bench").classList.toggle("results-first", Boolean(story.trial));
         if (story.trial) this.showTrial(story.trial);
+    }
+
+    /**
+     * @param {string} from
+     * @returns {Source | undefined}
+     */
+    example(from) {
+        const script = this.scripts.find(({name}) => from === `script=${name}`);
+        return script && {text: script.text, file: `${script.name}.js`, settings: []};
     }
 
     /** @param {string} from */
@@ -158,7 +172,8 @@ class Playground {
         if (!bytes) throw new Refusal({message: `this file has ${grouped(file.size)} bytes, and the page takes ${grouped(mostBytes)}`});
         // Windows programs may save UTF-16.
         const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
-        await this.editor.change(new TextDecoder(encoding).decode(bytes));
+        const text = new TextDecoder(encoding).decode(bytes);
+        await this.editor.change(/\.m?js$/i.test(file.name) ? {text, file: file.name, settings: []} : {text});
         // A saved answer stays an exercise, and any other file does not.
         if (this.from !== `exercise=${this.editor.name}`) {
             this.from = "";
@@ -168,14 +183,14 @@ class Playground {
 
     async save() {
         await this.editor.ready;
-        saveFile(`${this.editor.name}.json`, this.editor.text);
+        saveFile(this.editor.fileName, this.editor.text);
     }
 
     /** Also puts the link into the address bar, so that a reload loses no edit. */
     async link() {
         await this.editor.ready;
-        const {version, text} = this.editor;
-        const hash = await writeLink({text, trial: this.trial, from: this.from});
+        const {version, source} = this.editor;
+        const hash = await writeLink({...source, trial: this.trial, from: this.from});
         if (version === this.editor.version) history.replaceState(null, "", hash);
         return location.href.split("#")[0] + hash;
     }
@@ -233,7 +248,7 @@ class Playground {
         const {task} = this;
         await this.editor.ready;
         if (task !== this.task) throw new Stopped();
-        if (this.editor.mistake) throw new Refusal({message: "the story has a mistake, which is marked in red"});
+        if (this.editor.mistake) throw new Refusal({message: `the ${this.editor.isScript ? "script" : "story"} has a mistake, which is marked in red`});
         /** @type {(done: number, total: number) => void} */
         const showProgress = (done, total) => {
             if (total > 0) byId("progress").value = done / total;
@@ -244,7 +259,12 @@ class Playground {
         showProgress(0, 0);
         byId("busy").hidden = false;
         try {
-            return await this.engine.ask({...request, text: this.editor.text}, showProgress);
+            return await this.engine.ask({...request, ...this.editor.source}, showProgress);
+        } catch (error) {
+            // A check runs no fault, so only a trial finds a mistake in the code that handles one.
+            if (!(error instanceof Refusal && error.mistake.line > 0)) throw error;
+            this.editor.showMistake(error.mistake);
+            throw new Refusal({message: `Line ${error.mistake.line}: ${error.message}`});
         } finally {
             if (task === this.task) byId("busy").hidden = true;
         }
@@ -280,17 +300,19 @@ class Playground {
     showTrial(choice, gap) {
         return this.attempt(async () => {
             this.forgetTrial();
+            /** @param {number} line */
+            const goTo = (line) => this.editor.goTo({line});
             /** @type {Replayed} */
             const {fingerprint, command, broken, places, is_conclusive} = await this.ask("Replaying", {do: "replay", ...choice});
             const violation = broken.find(({name}) => name === choice.promise) ?? broken.find((each) => each.is_required);
             const promise = violation?.name;
             if (gap) this.marks.crashes.set(gap, violation ? "broken" : is_conclusive && places.length > 0 ? "held" : "open");
             this.marks.update({places});
-            fill(byId("reason"), violation && reasonOf(violation));
+            fill(byId("reason"), violation && reasonOf(violation, goTo));
             this.trial = {...choice, promise};
             const verdict = promise ? `breaks ${spaced(promise)}` : "breaks no required promise";
             const title = `Seed ${choice.seed}${choice.set.length > 0 ? " with chosen faults" : ""} ${verdict}`;
-            const saveStory = button(`Save ${this.editor.name}.json`, () => this.save());
+            const saveStory = button(`Save ${this.editor.fileName}`, () => this.save());
             const files = tag("div", {class: "actions"}, saveStory);
             const facts = tag("p", {class: "soft"}, "Save the story, and the command prints the same fingerprint: ", tag("code", {id: "fingerprint"}, fingerprint));
             const linkLine = tag("div");
@@ -306,7 +328,7 @@ class Playground {
             const explained = await this.ask(doing, {do: "explain", ...this.trial, hints});
             if (explained.shrunk) files.append(button("Save shrunk.json", () => saveFile("shrunk.json", explained.shrunk)));
             if (explained.violation) {
-                fill(byId("reason"), reasonOf(explained.violation, explained.needs_fault));
+                fill(byId("reason"), reasonOf(explained.violation, goTo, explained.needs_fault));
                 if (gap && !explained.needs_fault) this.marks.crashes.set(gap, "anyway");
                 this.marks.update({places: explained.places});
             }
@@ -331,8 +353,9 @@ class Playground {
     /** @param {Fix} fix */
     apply(fix) {
         return this.attempt(async () => {
-            const {text} = await this.ask("Applying the fix", {do: "set", set: fix.set});
-            await this.editor.change(text);
+            const {source, isScript} = this.editor;
+            if (isScript) await this.editor.change({...source, settings: withSettings(source.settings, fix.set)}, "settings");
+            else await this.editor.change(await this.ask("Applying the fix", {do: "set", set: fix.set}));
             this.notify(`Applied: ${fix.summary}. Now prove the whole story.`, "good");
             byId("prove").focus();
         });

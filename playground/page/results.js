@@ -76,13 +76,16 @@ function searchResult(kind, search, open) {
 
 /**
  * @param {Violation} violation
+ * @param {(line: number) => void} goTo Shows a line of the script.
  * @param {boolean} needsFault False if the trial has no fault.
  * @returns {Child[]}
  */
-function reasonOf({evidence, why}, needsFault = true) {
+function reasonOf({evidence, why, lines}, goTo, needsFault = true) {
+    /** @param {number} line */
+    const link = (line) => line > 0 && button(`line ${line}`, () => goTo(line), {class: "quiet line"});
     return [
         tag("p", {class: "evidence bad"}, `${evidence}.`),
-        tag("ol", {class: "why"}, why.map((sentence) => tag("li", {}, sentence))),
+        tag("ol", {class: "why"}, why.map((sentence, index) => tag("li", {}, sentence, link(lines[index])))),
         !needsFault && tag("p", {class: "warn"}, "This happens without any fault."),
     ];
 }

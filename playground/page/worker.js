@@ -7,6 +7,7 @@ function serveRequests(scope) {
     let lastReport = 0;
     const memory = () => new DataView(simulator.memory.buffer);
     const notSupported = 58;
+    const mostKeptBytes = 256 << 20;
 
     // The few system calls that the C and C++ libraries link. The simulator has no files and no environment.
     const system = {
@@ -59,10 +60,17 @@ function serveRequests(scope) {
         try {
             if (!simulator) await start(data.module);
             scope.postMessage({answer: answer(data.request)});
+            // The simulator keeps every version of a script that it has read, and a module's memory never shrinks.
+            if (memory().byteLength > mostKeptBytes) simulator = undefined;
         } catch (error) {
             // After a trap the memory may be in any state, so the next request gets a new instance.
             simulator = undefined;
-            scope.postMessage({answer: {error: {message: `the simulator itself failed: ${error.message}`}}});
+            // QuickJS measures only the module's own stack. See large_stack_bytes() in sim/wasm/fiber.cpp.
+            const isTooDeep = data.request.file !== undefined && /call stack|too much recursion/.test(error.message);
+            const message = isTooDeep
+                ? "found an endless recursion, or values that are nested too deeply for this browser"
+                : `the simulator itself failed: ${error.message}`;
+            scope.postMessage({answer: {error: {message}}});
         }
     };
 }
