@@ -50,7 +50,7 @@ const field = (tab, label) => tab.value(`document.querySelector('#trial [aria-la
 const story = (tab) => tab.value("playground.editor.ready.then(() => JSON.parse(playground.editor.checked.json))");
 const steps = async (tab, handler) => (await story(tab)).system.handlers[handler].steps;
 const focus = (tab, selector) => tab.value(`document.querySelector(${JSON.stringify(selector)}).focus()`);
-const linkTo = (shared) => `${page}#story=1.${deflateSync(JSON.stringify(shared)).toString("base64url")}`;
+const linkTo = (shared, version = 1) => `${page}#story=${version}.${deflateSync(JSON.stringify(shared)).toString("base64url")}`;
 
 /** With the mouse, to just above the middle of the target. */
 async function drag(tab, from, to) {
@@ -61,6 +61,25 @@ async function drag(tab, from, to) {
     const nearby = {...end, y: end.y + 1};
     for (const [type, at] of [["mousePressed", start], ["mouseMoved", {...end, y: end.y - 8}], ["mouseMoved", nearby], ["mouseReleased", nearby]])
         await tab.send("Input.dispatchMouseEvent", {type, ...at, button: "left", clickCount: 1});
+}
+
+/** Selects the first occurrence of `old` in the editor, and types over it. */
+async function retype(tab, old, text) {
+    await tab.value(`(({view, text}, old) => {
+        const anchor = text.indexOf(old);
+        if (anchor < 0) throw new Error("the editor has no " + old);
+        view.dispatch({selection: {anchor, head: anchor + old.length}, scrollIntoView: true});
+        view.focus();
+    })(playground.editor.area, ${JSON.stringify(old)})`);
+    await tab.send("Input.insertText", {text});
+    await until(tab, `playground.editor.text.includes(${JSON.stringify(text)})`);
+    await tab.value("playground.editor.ready");
+    await tab.settle();
+}
+
+async function openFile(tab, file) {
+    const {result} = await tab.send("Runtime.evaluate", {expression: "byId('file')"});
+    await tab.send("DOM.setFileInputFiles", {files: [file], objectId: result.objectId});
 }
 
 async function search(tab, kind) {
@@ -187,12 +206,14 @@ const tests = {
         const tab = await open(`${page}#name=locked-update`);
         assert.equal(await search(tab, "run"), "No promise broke in 3 seeds");
         await tab.click("#show-text");
-        const wrong = (await tab.value("byId('text').value")).replace('"rabbitmq"', '"rabitmq"');
-        await tab.choose("#text", wrong);
+        await retype(tab, '"rabbitmq"', '"rabitmq"');
+        const wrong = await tab.value("playground.editor.text");
         assert.equal(await text(tab, ".headline"), undefined);
         await until(tab, "!byId('mistake').hidden");
         const line = wrong.split("\n").findIndex((each) => each.includes("rabitmq")) + 1;
         assert.match(await text(tab, "#mistake"), new RegExp(`^Line ${line} .*rabitmq.*rabbitmq`));
+        assert.match(await text(tab, ".cm-lintRange-error"), /rabitmq|broker/);
+        await expectAccessible(tab);
         await finish(tab);
     },
 
@@ -225,6 +246,9 @@ const tests = {
             [linkTo({text: " ".repeat(20_000_000)}), /too large: it holds more than/],
             [linkTo({text: hostile}).slice(0, -20), /damaged/],
             [linkTo({text: 5}), /holds no story/],
+            [linkTo({text: "", file: "a.js", settings: [1]}, 2), /holds no script/],
+            [linkTo({text: hostile}, 3), /newer playground/],
+            [`${page}#script=nothing`, /names no story/],
             [linkTo({text: hostile, trial: {seed: markup, set: []}}), /which is no seed/],
             [`${page}#name=nothing`, /no included story/],
             [`${page}#constructor=x`, /names no story/],
@@ -294,10 +318,110 @@ const tests = {
         const saved = JSON.stringify({...(await story(tab)), story: "Café."}, null, 2).replaceAll("\n", "\r\n");
         const file = resolve(downloads, "windows.json");
         writeFileSync(file, `\ufeff${saved}`, "utf16le");
-        const {result} = await tab.send("Runtime.evaluate", {expression: "byId('file')"});
-        await tab.send("DOM.setFileInputFiles", {files: [file], objectId: result.objectId});
+        await openFile(tab, file);
         await until(tab, "byId('about').textContent === 'Café.'");
         assert.equal(await search(tab, "run"), "1 promise breaks");
+        await finish(tab);
+    },
+
+    async "offers every example script, and has the notices of its libraries"() {
+        const tab = await open(page);
+        const files = readdirSync(new URL("../../examples/scripts", import.meta.url)).filter((file) => file.endsWith(".js"));
+        for (const file of ["starter.js", ...files]) {
+            await tab.choose("#stories", `script=${file.slice(0, -3)}`);
+            await until(tab, `playground.editor.checked?.file === "${file}"`);
+            assert.equal(await text(tab, "#mistake"), "", file);
+        }
+        await tab.click("#undo");
+        await tab.choose("#find", "lost-update");
+        await until(tab, "byId('steps').checkVisibility() && !byId('settings').checkVisibility()");
+        assert.match(await text(tab, "footer pre"), /QuickJS.*Fabrice Bellard.*@codemirror\/view.*Marijn Haverbeke/s);
+        await finish(tab);
+    },
+
+    async "breaks a script with a setting, goes to a line, shares the trial, and applies and proves the fix"() {
+        const tab = await open(`${page}#script=starter`);
+        await tab.choose('[name="keys"]', "false");
+        assert.match(await search(tab, "prove"), /promises? break/);
+        assert.match(await inTrial(tab, "document.querySelector('#script').textContent"), /^starter\.js.*settings\(/s);
+        await tab.click(".why .line");
+        const line = await tab.value("(({state}) => state.doc.lineAt(state.selection.main.head).number)(playground.editor.area.view)");
+        assert.equal(await text(tab, ".why .line"), `line ${line}`);
+        await expectAccessible(tab);
+        const [fingerprint, link, command] = [await text(tab, "#fingerprint"), await field(tab, "Link"), await field(tab, "Replay")];
+        await save(tab, "starter.js");
+        assert.match(command, /^redeliver replay starter\.js --set keys=false --seed/);
+        assert(run(command).stdout.includes(`fingerprint ${fingerprint}`));
+        await finish(tab);
+
+        const other = await open(link, {width: 390, height: 844});
+        await until(other, "document.querySelector('.apply')");
+        assert.equal(await text(other, "#fingerprint"), fingerprint);
+        assert.equal(await other.value("document.querySelector('.changed [name]').value"), "false");
+        await other.prefer("dark");
+        await expectAccessible(other);
+        await other.click(".apply");
+        await until(other, "byId('notice').textContent.startsWith('Applied')");
+        assert.deepEqual(await other.value("playground.editor.source.settings"), ["keys=true"]);
+        assert.equal(await search(other, "prove"), "No single fault breaks a promise");
+        await finish(other);
+    },
+
+    async "marks each mistake of a script at its line, and resets a setting that the script has lost"() {
+        const tab = await open(`${page}#script=debounce-ack`);
+        let last = 'note(id, "ran");';
+        const line = (await tab.value("playground.editor.text")).split("\n").findIndex((each) => each.includes(last)) + 1;
+        for (const [wrong, message] of [
+            ["const = 1;", /expect/],
+            ["nte(id);", /nte/],
+            ["for (;;) Math.abs(1);", /endless loop/],
+            ["(function again() { again(); })();", /endless recursion; allowed are 200 nested calls/],
+        ]) {
+            await retype(tab, last, wrong);
+            last = wrong;
+            assert.match(await text(tab, "#mistake"), new RegExp(`^Line ${line} .*${message.source}`));
+            assert.equal((await text(tab, ".cm-line:has(.cm-lintRange-error)")).trim(), wrong);
+        }
+        await retype(tab, last, 'note(id, "ran");');
+        assert.equal(await text(tab, ".cm-lintRange-error"), undefined);
+
+        await tab.choose('[name="compares"]', "true");
+        await retype(tab, "compares: false", "checks: false");
+        await retype(tab, "cfg.compares", "cfg.checks");
+        assert.match(await text(tab, "#mistake"), /compares/);
+        await tab.click('[aria-label="Reset compares"]');
+        await until(tab, "byId('mistake').hidden");
+        await finish(tab);
+    },
+
+    async "opens a script's file, and marks a mistake that only a fault reaches"() {
+        const markup = "</script><img src=x onerror=alert(1)>";
+        const lines = [
+            `// ${markup}`,
+            "workload({runs: 1});",
+            "onRequest(async (m) => {",
+            '    try { await db.query("SELECT id FROM t"); } catch {',
+            "        m.nothing();",
+            "    }",
+            "});",
+            'schema("CREATE TABLE t (id text PRIMARY KEY)");',
+            'promise.each("All is well", () => {});',
+        ];
+        const tab = await open(page);
+        const file = resolve(downloads, "My $(Design).js");
+        writeFileSync(file, lines.join("\r\n"));
+        await openFile(tab, file);
+        await until(tab, "playground.editor.fileName === 'my-design.js'");
+        assert.equal(await text(tab, "#about"), markup);
+        assert.equal(await text(tab, "#mistake"), "");
+        await tab.click("#prove");
+        await until(tab, "!byId('mistake').hidden");
+        assert.match(await text(tab, "#mistake"), /^Line 5 .*not a function/);
+        await retype(tab, "m.nothing();", "return;");
+        await tab.click("#replay button");
+        assert.equal(await inTrial(tab, "document.querySelector('.script_line code').textContent"), lines[0]);
+        assert.equal(await field(tab, "Replay"), "redeliver replay my-design.js --seed 1");
+        assert.equal(await tab.value("document.images.length"), 0);
         await finish(tab);
     },
 };
