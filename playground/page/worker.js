@@ -68,7 +68,7 @@ function serveRequests(scope) {
             // QuickJS measures only the module's own stack. See large_stack_bytes() in sim/wasm/fiber.cpp.
             const isTooDeep = data.request.file !== undefined && /call stack|too much recursion/.test(error.message);
             const message = isTooDeep
-                ? "found an endless recursion, or values that are nested too deeply for this browser"
+                ? "found an endless recursion, or values that are nested too deeply; allowed are 200 nested calls"
                 : `the simulator itself failed: ${error.message}`;
             scope.postMessage({answer: {error: {message}}});
         }

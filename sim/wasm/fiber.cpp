@@ -54,6 +54,8 @@ void name_stack_overflows() {}
 
 // This stack holds only the variables whose address is taken. The rest of each frame is on the
 // browser's own stack, which no code can measure. So this one must be small enough to fill first.
+// It holds about 530 plain calls of a script, or 260 async ones. With 320 KiB, a worker of Chromium
+// overflows first. That still happens with deeply nested JSON, and page/worker.js reports it.
 std::size_t large_stack_bytes() { return std::size_t{256} * 1024; }
 
 [[gnu::noinline]] void run_on_large_stack(void (*body)(void*), void* argument) {

@@ -1,5 +1,6 @@
 // Compares the playground in Chromium or Firefox with the native program: the fingerprint of seed 1 of every story,
-// and the verdicts of some proofs. It also prints how much slower the page is.
+// some seeds of every script, the limits of scripts, and the verdicts of some proofs.
+// It also prints how much slower the page is.
 //
 //     node tests/playground/fingerprints.mjs BROWSER REDELIVER PLAYGROUND.html
 //
@@ -16,8 +17,28 @@ import {join} from "node:path";
 const [program, redeliver, page] = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), "playground-"));
 
+/** Handlers of scripts, by name. Those whose name starts with `endless` must be refused as a recursion. */
+const handlers = {
+    "nested-calls": "const down = (n) => (n ? 1 + down(n - 1) : 0); await redis.set('n', down(200));",
+    "nested-awaits": "const down = async (n) => (n ? 1 + (await down(n - 1)) : redis.incr('n')); await down(200);",
+    "nested-callbacks": "const down = (n) => (n ? [n].map((each) => down(each - 1))[0] + 1 : 0); await redis.set('n', down(100));",
+    // These go through the C library, and that of WebAssembly is another one.
+    numbers: "await redis.set('n', [0.1 + 0.2, 2 ** 0.5, Math.log(7), Math.exp(1.5), Math.sin(2), 2n ** 70n, Math.random(), new Date().toISOString()].join());",
+    "endless-calls": "const down = () => 1 + down(); down();",
+    "endless-awaits": "const down = async () => 1 + (await down()); await down();",
+    "endless-callbacks": "const down = () => [1].map(down); down();",
+    "endless-sorting": "const down = () => [1, 2].sort(down); down();",
+    "endless-getter": "const a = {get b() { return this.b + 1; }}; a.b;",
+    "endless-constructor": "class A { constructor() { new A(); } } new A();",
+    "endless-generator": "function* down() { yield* down(); } [...down()];",
+    "endless-text": "const a = {toString: () => `${a}`}; `${a}`;",
+    // QuickJS cannot see these fill the browser's stack, so their refusal may have no line.
+    "endless-json": "JSON.stringify({toJSON() { return [this]; }});",
+    "endless-json-text": "JSON.parse('['.repeat(1e6));",
+};
+
 /** Runs in the page. */
-async function measure() {
+async function measure(bodies) {
     while (!document.body.dataset.state) await new Promise((resolve) => setTimeout(resolve, 50));
     const ask = (request) => playground.engine.ask(request);
     const textOf = async (name, set = []) => (await ask({do: "set", text: (await ask({do: "open", name})).text, set})).text;
@@ -39,10 +60,19 @@ async function measure() {
     const runs = [];
     for (const [name, seeds] of [["signups-with-mail-keys", 500], ["everything-at-once", 500], ["shop-on-kafka", 100]])
         runs.push(await timed({do: "run", text: await textOf(name, [`seeds=${seeds}`])}));
-    return {quick, fingerprints, proofs, runs};
+
+    const scripts = [];
+    const replay = async (source, seed) =>
+        scripts.push({...source, result: await ask({do: "replay", ...source, seed}).catch((error) => ({error: error.mistake}))});
+    for (const {name, text} of playground.scripts) for (const seed of ["1", "2", "3"]) await replay({text, file: `${name}.js`}, seed);
+    for (const [name, body] of Object.entries(bodies))
+        await replay({file: `${name}.js`, text: `workload({runs: 1});\nonRequest(async (m) => {\n${body}\n});\n`}, "1");
+    const {text} = playground.scripts.find(({name}) => name === "starter");
+    proofs.push(await timed({do: "prove", text, file: "starter.js", settings: ["keys=false"]}));
+    return {quick, fingerprints, proofs, runs, scripts};
 }
 
-const script = `<script>(${measure})().catch((error) => ({error: String(error)})).then((result) => {
+const script = `<script>(${measure})(${JSON.stringify(handlers)}).catch((error) => ({error: String(error)})).then((result) => {
     const form = tag("form", {method: "post", action: "/"}, tag("input", {name: "result", value: JSON.stringify(result)}));
     document.body.append(form);
     form.submit();
@@ -89,13 +119,25 @@ function nativeSearch({text, result}, ...more) {
 }
 
 try {
-    const {error, quick, fingerprints, proofs, runs} = await resultOfBrowser();
+    const {error, quick, fingerprints, proofs, runs, scripts} = await resultOfBrowser();
     assert.equal(error, undefined);
     const names = Object.keys(fingerprints);
     assert(names.length > 400);
     for (const name of names)
         assert.equal(fingerprints[name], native("replay", name, "--seed", "1").match(/fingerprint (\w+)/)[1], name);
     console.log(`${program}: ${names.length} stories have the native fingerprint`);
+
+    for (const {file, text, result} of scripts) {
+        if (file.startsWith("endless")) {
+            assert.match(result.error?.message, /^found an endless recursion.*; allowed are 200 nested calls$/, file);
+            if (!file.includes("json")) assert.equal(result.error.line, 3, file);
+            continue;
+        }
+        assert.equal(result.error, undefined, file);
+        writeFileSync(join(folder, file), text);
+        assert.equal(result.fingerprint, native(...result.command.split(" ").slice(1)).match(/fingerprint (\w+)/)[1], result.command);
+    }
+    console.log(`${scripts.length} trials of scripts have the native fingerprint, or are refused as endless`);
 
     for (const proof of [quick, ...proofs]) {
         const {report} = nativeSearch(proof, "--no-hints");
@@ -106,7 +148,7 @@ try {
             assert.deepEqual({held, violated}, {held: theirs.held, violated: theirs.violated}, name);
         }
     }
-    console.log(`${proofs.reduce((sum, {result}) => sum + result.trials, 0)} trials of proofs on six brokers have the native verdicts`);
+    console.log(`${proofs.reduce((sum, {result}) => sum + result.trials, 0)} trials of proofs on six brokers and of a script have the native verdicts`);
     console.log(`the proof of the starter with one message: ${quick.result.trials} trials, ${Math.round(quick.ms)} ms`);
     // After a failure, the native time would include an explanation.
     assert(runs.every(({result}) => result.outcome === "as_expected"));
