@@ -70,7 +70,7 @@ std::vector<sim::StepNumber> writes_read(const Recording& recording,
         for (const Write& each : writes)
             if (is_own(each) && !each.place.empty()) places.insert(each.place);
         std::erase_if(writes, [&](const Write& each) {
-            return !is_own(each) && !places.contains(each.place);
+            return each.step->number <= horizon && !is_own(each) && !places.contains(each.place);
         });
     }
     if (writes.size() > most_writes && !needed.empty())

@@ -48,6 +48,10 @@ public:
         const auto outcome = send(statement, {}, message);
         if (!outcome.arrived()) return Outcome<SqlAnswer>(outcome.fate());
         SqlAnswer answer = answer_of(*sent.query.form, outcome.value());
+        // An aggregate has a row even if it has read none.
+        if (const auto* const select = std::get_if<database::Select>(&sent.query.statement);
+            select != nullptr && select->limit == 0)
+            answer.rows.clear();
         sent.is_in_transaction = is_in_transaction_;
         if (server_.system_context().annotated() != nullptr)
             own::remark_on_query(server_, sent, answer);

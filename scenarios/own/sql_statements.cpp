@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <limits>
 #include <optional>
 #include <utility>
 
@@ -261,11 +262,14 @@ private:
             if (has_column_outside_aggregates(output.expression))
                 words.refuse(output.found,
                              "no column beside an aggregate, because the model has no GROUP BY");
-        // An aggregate gives one row, so a positive LIMIT changes nothing.
+        // LIMIT applies to the one row of the result, so the statement reads all rows or none.
         if (words.skip("limit")) {
-            if (words.next().kind != SqlWords::Kind::number || words.next().text.starts_with('0'))
-                words.refuse("a number above 0 after an aggregate");
-            words.take();
+            using enum Expression::Op;
+            const Context outer = std::exchange(context, {});
+            const Expression is_any{least, {read_as(SqlType::bigint, "LIMIT"), {.constant = 1}}};
+            context = outer;
+            parsed.parts.limit = {multiply,
+                                  {is_any, {.constant = std::numeric_limits<std::int32_t>::max()}}};
         }
         if (words.is_next("order") || words.is_next("for"))
             words.refuse("LIMIT or the end after an aggregate");

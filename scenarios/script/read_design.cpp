@@ -16,7 +16,7 @@
 #include "scenarios/own/promise_book.h"
 #include "scenarios/own/sql_cache.h"
 #include "scenarios/pipeline/read_servers.h"
-#include "scenarios/script/design.h"
+#include "scenarios/script/trial/design.h"
 #include "scenarios/script/trial/redis_calls.h"
 #include "sim/ascii.h"
 

@@ -12,9 +12,9 @@ namespace redeliver::cli {
 class ScriptFolder : public StoryFolder {
 protected:
     /// Runs the script without faults. A second workload() would be refused.
-    Finished replay(const std::string& script, const std::string& options = "") const {
+    Finished replay(const std::string& script) const {
         write("s.js", script + "\nworkload({runs: 1});");
-        return command("replay s.js --set faults={} " + options);
+        return command("replay s.js --set faults={}");
     }
 
     /// Runs the body of a request's handler, and returns what it has passed to `log`.
@@ -38,7 +38,7 @@ protected:
         std::vector<std::string> names;
         const auto result = nlohmann::json::parse(ran.out);
         for (const auto& promise : result["promises"])
-            if (promise["violated"] > 0) names.push_back(promise["name"]);
+            if (promise["verdicts"]["violated"] > 0) names.push_back(promise["name"]);
         EXPECT_EQ(ran.exit_code, names.empty() ? 0 : 1) << arguments;
         return names;
     }

@@ -148,18 +148,19 @@ TEST_F(Scripts, ACaseContainsItsScript) {
         written, [](const std::string& each) { return each.ends_with("case.json"); });
     ASSERT_NE(saved, written.end());
     EXPECT_THAT(command("explain " + *saved).out,
-                AllOf(HasSubstr("s.js:24"), HasSubstr(R"(await http("card")")));
+                AllOf(HasSubstr("s.js:25"), HasSubstr(R"(await http("card")")));
 }
 
 TEST_F(Scripts, AStoryAddsFaultsToAScriptAndSweepsIt) {
     ASSERT_EQ(command("init script s.js").exit_code, 0);
     write("story.json", R"({"name": "late", "story": "A crash before the ack.", "seeds": 2,
         "system": {"kind": "script", "file": "s.js"},
-        "faults": {"pinned": [{"before": "line 26", "in": "orders_worker", "crash": {}}]}})");
+        "faults": {"pinned": [{"before": "line 27", "in": "orders_worker", "crash": {}}]}})");
     EXPECT_EQ(command("run story.json").exit_code, 0);
     EXPECT_EQ(command("run story.json --set keys=false").exit_code, 1);
     const Finished swept = command("sweep story.json --vary keys=false,true");
-    EXPECT_THAT(swept.out, AllOf(HasSubstr("card_exactly_once"), HasSubstr("keys=true")));
+    EXPECT_THAT(on_one_line(swept.out),
+                AllOf(HasSubstr("keys lost twice"), HasSubstr("false 0 2"), HasSubstr("true 0 0")));
 }
 
 }  // namespace script_test

@@ -101,7 +101,7 @@ TEST(OwnSql, CountsAllRowsWhateverTheLimit) {
         EXPECT_THAT(run([&](Database& database) {
                         database.client().query("SELECT count(*) FROM marks " + clause);
                     }).thrown,
-                    HasSubstr("after count(*)"));
+                    HasSubstr("after an aggregate"));
 }
 
 TEST(OwnSql, TakesThePrecisionOfATimeForNoLimit) {

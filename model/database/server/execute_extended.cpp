@@ -100,7 +100,8 @@ Engine::Progress Engine::run_subqueries(Session& session, const Clauses& clauses
         if (select_rows(session, select, {}, filter, result) == Progress::waiting)
             return Progress::waiting;
         if (!result.ok()) break;
-        const Rows rows = project({&subquery.output, 1}, result.rows, scope);
+        const Rows rows =
+            select.limit == 0 ? Rows() : project({&subquery.output, 1}, result.rows, scope);
         std::vector<Value>& values = state.subqueries.emplace_back();
         for (std::size_t row = 0; row < rows.size(); ++row) values.push_back(rows[row][0]);
         scope.subqueries = state.subqueries;

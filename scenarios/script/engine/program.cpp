@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <array>
 #include <atomic>
+#include <memory>
 #include <ranges>
 #include <utility>
 
@@ -30,6 +32,29 @@ std::pair<std::string, std::uint32_t> callee_before(std::string_view line, std::
             column - static_cast<std::uint32_t>(end - begin)};
 }
 
+constexpr auto names_of_node = std::to_array<std::string_view>(
+    {"import", "export", "require", "process", "module", "exports", "fetch", "Buffer"});
+
+std::string without_node(std::string_view name) {
+    return fmt::format(
+        "found {}, but a script has no modules, no Node and no npm: remove the line, and use db, "
+        "redis, publish and http",
+        name);
+}
+
+/// Evaluates the script. QuickJS's own error for an import would not say what to do.
+std::unique_ptr<Interpreter> load(const Program& program) try {
+    return std::make_unique<Interpreter>(program);
+} catch (const scenarios::BadInput& error) {
+    const std::uint32_t line = error.place().line;
+    if (line == 0 || line > program.file.lines.size()) throw;
+    for (const std::string_view name : names_of_node)
+        if (program.file.lines[line - 1].starts_with(fmt::format("{} ", name)) ||
+            error.message().starts_with(fmt::format("'{}' is not", name)))
+            program.refuse_at(line, without_node(name));
+    throw;
+}
+
 std::uint64_t next_program_number() {
     static std::atomic<std::uint64_t> count = 0;
     return ++count;
@@ -44,9 +69,12 @@ Program::Program(const std::string& file_name, std::string source, std::string s
       values(std::move(settings)) {
     for (const auto line : std::views::split(text, '\n'))
         file.lines.emplace_back(line.begin(), line.end());
-    Interpreter interpreter(*this);
+    const std::unique_ptr<Interpreter> loaded = load(*this);
+    Interpreter& interpreter = *loaded;
     const std::vector<Interpreter::GlobalUse> globals = interpreter.global_uses();
     for (const Interpreter::GlobalUse& use : globals) {
+        if (!use.is_defined && std::ranges::contains(names_of_node, use.name))
+            refuse_at(use.line, without_node(use.name));
         if (!use.is_defined)
             refuse_at(use.line, interpreter.ask_while_loading("undefinedName", {use.name}));
         uses_redis |= use.is_api && use.name == "redis";

@@ -4,8 +4,6 @@
 const api = {...declarations, ...calls};
 Object.assign(globalThis, api);
 
-const noModules = "a script has no modules, no Node and no npm: remove the line, and use db, redis, publish and http";
-
 /** @param {any} error */
 const lineOf = (error) => Number(error?.line ?? /<script>:(\d+)/.exec(error?.stack)?.[1] ?? 0);
 /** @param {any} error */
@@ -101,10 +99,8 @@ const entries = {
     loaded,
     declarations: () => JSON.stringify(declared),
     isApi: (/** @type {string} */ name, /** @type {unknown} */ value) => Object.hasOwn(api, name) && api[name] === value,
-    undefinedName(/** @type {string} */ name) {
-        if (["require", "process", "module", "exports", "fetch", "Buffer"].includes(name)) return `found ${name}, but ${noModules}`;
-        return `found ${name}, which is not defined${advice(name, Object.getOwnPropertyNames(globalThis))}`;
-    },
+    undefinedName: (/** @type {string} */ name) =>
+        `found ${name}, which is not defined${advice(name, Object.getOwnPropertyNames(globalThis))}`,
     unknownMember(/** @type {string} */ callee) {
         const [root, member] = callee.split(".");
         if (!member || root === "cfg" || Object.hasOwn(api[root], member) || typeof api[root] === "function") return "";

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "scenarios/pipeline/dead_letters.h"
-#include "scenarios/script/design.h"
 #include "scenarios/script/engine/interpreter.h"
+#include "scenarios/script/trial/design.h"
 
 namespace redeliver::script {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "scenarios/own/system_context.h"
-#include "scenarios/script/design.h"
+#include "scenarios/script/trial/design.h"
 #include "scenarios/script/trial/task.h"
 
 namespace redeliver::script {

@@ -99,6 +99,8 @@ var calls = [
     sql(`SELECT count(*), sum(amount), min(amount), max(amount) FROM entries`),
     sql(`SELECT sum(amount) AS total, count(account) AS named FROM entries WHERE account = 'nobody'`),
     sql(`SELECT coalesce(sum(amount), 0)::integer AS total FROM entries WHERE account = $1`, "a"),
+    sql(`SELECT count(*) FROM entries LIMIT $1`, 1),
+    sql(`SELECT count(*) FROM entries LIMIT $1`, 0),
     sql(`SELECT amount / 2 AS half, amount % 3 AS rest, -amount AS other, greatest(amount, 0, NULL) AS most FROM entries ORDER BY id`),
     sql(`SELECT amount / (amount - 3) AS x FROM entries`),
 
