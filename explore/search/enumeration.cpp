@@ -153,7 +153,11 @@ public:
                 variants_));
             scope_.challenge = std::move(challenge->says);
         }
-        if (std::ranges::count(variants_, find_variant("pause_past_timer")) == 0)
+        const auto tries = [&](std::string_view name) {
+            return std::ranges::count(variants_, find_variant(name)) > 0;
+        };
+        if (!tries("pause_past_timer") &&
+            (system_of(scenario).script() == nullptr || !tries("over_lease")))
             std::erase_if(overlaps_, [](const Attempt& each) { return !each.plan.faults.empty(); });
         if (!overlaps_.empty() || !system_of(scenario).shared_operations().empty())
             scope_.overlaps = overlaps_.size();

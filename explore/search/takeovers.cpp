@@ -37,9 +37,12 @@ std::vector<Attempt> takeovers_of(const Scenario& scenario, const std::vector<Me
                                   const Recording& recording, std::uint64_t seed) {
     using namespace std::chrono_literals;
     const SystemKind& system = system_of(scenario);
-    if (system.script() == nullptr || system.longest_timer() == 0s) return {};
+    if (system.script() == nullptr) return {};
+    const Duration timer =
+        std::max(system.longest_timer(), system.thresholds(scenario).lease.value_or(0s));
+    if (timer == 0s) return {};
     // Long enough for a second process to take over, and to finish.
-    const Duration length = 2 * system.longest_timer() + 1min;
+    const Duration length = 2 * timer + 1min;
     std::vector<Attempt> attempts;
     std::set<std::string> seen;
     TrialRunner runner;

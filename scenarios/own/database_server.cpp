@@ -137,7 +137,10 @@ void DatabaseServer::note(RowChange change, database::TableId id, database::RowV
     row = row.first(tables().traits[index(id)].size());
     // In a system that does not use System::workload, `World::subject` is called with the first
     // field even if a message was found. Trial fingerprints depend on that.
-    const sim::Subject about = message && system_context_.has_workload()
+    // A script's other rows, such as a lease that is renewed for ever, must not count as progress.
+    const sim::Subject about = tables().client == SqlClient::script
+                                   ? message.value_or(sim::Subject::none)
+                               : message && system_context_.has_workload()
                                    ? *message
                                    : message.value_or(world().subject(column_text(row.front())));
     const std::optional<RowChanged> step =

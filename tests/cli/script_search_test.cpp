@@ -53,7 +53,7 @@ TEST_F(ScriptSearch, AnIdempotencyKeyIsNeededOnEveryBroker) {
                 await http("card", m, {key: cfg.keys ? m.id : undefined});
                 await m.ack();
             });
-            promise.each("sum", (m, {card}) => card.sum !== 3 && `charges ${card.sum}`);)");
+            promise.each("sum", (m, {card}) => card.sum > 3 && `charges ${card.sum}`);)");
         EXPECT_THAT(broken_by("s.js --only crash"), ElementsAre("sum")) << broker;
         EXPECT_THAT(broken_by("s.js --only crash --set keys=true"), IsEmpty()) << broker;
     }
@@ -87,7 +87,7 @@ TEST_F(ScriptSearch, APausedWorkerWakesUpWhileAnotherHasItsMessage) {
             await m.ack();
         });
         promise.each("owner", (m, {jobs: [job]}) => job.owner !== job.author && "has a stale author");)js");
-    EXPECT_THAT(broken_by("s.js --only pause_past_timer"), ElementsAre("owner"));
+    EXPECT_THAT(broken_by("s.js --only over_lease"), ElementsAre("owner"));
 }
 
 }  // namespace script_search_test

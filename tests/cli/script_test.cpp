@@ -45,6 +45,21 @@ TEST_F(Scripts, AFailureThatNothingAwaitsCrashesTheProcess) {
     EXPECT_THAT(on_one_line(ran.out), HasSubstr("nothing awaits or catches that (s.js:2)"));
 }
 
+TEST_F(Scripts, AnAtomicFunctionTakesATimestamp) {
+    EXPECT_EQ(logged_by(R"js(const due = now() + 5000;
+        await log(await redis.atomic((r) => r.zadd("z", due, m.id) + r.zcount("z", 0, due)));)js"),
+              "2");
+}
+
+TEST_F(Scripts, ALoopThatWritesForEverLetsTheTrialEnd) {
+    const Finished ran = replay(
+        R"js(schema("CREATE TABLE beat (id text, n integer); INSERT INTO beat VALUES ('a', 0)");
+        onRequest(() => {});
+        loop("heart", () => db.query("UPDATE beat SET n = n + 1"));
+        promise.always("few", ({beat: [{n}]}) => n > 5000 && "beats on");)js");
+    EXPECT_EQ(ran.exit_code, 0) << ran.out;
+}
+
 TEST_F(Scripts, DatesAreInUtc) {
     EXPECT_EQ(logged_by("await log([new Date(0).getHours(), new Date().getTimezoneOffset(), "
                         "Date.now() === now()].join());"),

@@ -85,6 +85,11 @@ void Checks::add_all() {
     for (const pipeline::Service& service : design.servers.services) parts_ += ' ' + service.name;
     if (script_.transport)
         dead_letters_.emplace(design.servers, script_.transport->dead_letter_owners, context);
+    // A promise may say that a note never appears. If no setting reaches the call, coverage says
+    // so.
+    if (design.given == design.program &&
+        std::ranges::contains(design.program->sites, "note", &Site::callee))
+        changed_.insert("notes");
     for (const Promise& promise : design.promises)
         promise.kind < Kind::each ? add_counting(promise) : add_code(promise);
     // A dead letter satisfies the counting promises, so also check that no healthy message was
@@ -141,8 +146,9 @@ void Checks::add_code(const Promise& promise) {
         changes_ = book.channel(change_event);
         book.add(promise.name, promise.sentence, change_event, [this, &promise](const void*) {
             // A report puts the message before the phrase, but this one is about the whole state.
-            return evaluate(promise, "always").transform([](const std::string& found) {
-                return "leads to the finding '" + found + "'";
+            return evaluate(promise, "always").transform([this](const std::string& found) {
+                return fmt::format("{}leads to the finding '{}'",
+                                   has_message_ ? "" : "this change ", found);
             });
         });
     } else {
@@ -235,6 +241,7 @@ void Checks::note_answer(MessageId message, bool is_accepted) {
 
 void Checks::note_change(const std::string& part, const own::Moment& moment) {
     changed_.insert(part);
+    has_message_ = moment.subject != MessageId::none;
     if (changes_) script_.system_context().promises().on_event(*changes_, moment, 1, nullptr);
     // An explanation finds a table's writes by itself.
     model::Recording* const recording = script_.system_context().annotated();

@@ -58,6 +58,8 @@ private:
     std::vector<MessageId> accepted_;
     std::vector<MessageId> abandoned_;
     std::vector<MessageId> sent_;
+    /// Whether the newest change of the state belongs to a message.
+    bool has_message_ = false;
     std::vector<std::pair<MessageId, std::string>> notes_;
     /// The parts of the state that the handlers have changed.
     std::set<std::string> changed_;

@@ -130,14 +130,15 @@ void Script::declare_times() {
     declare(1min, About::Timer::yes);
 }
 
+sim::WallTime Script::wall_time() {
+    const sim::Process* const self = sim::Process::current();
+    return self == nullptr ? sim::wall_start + world().now().time_since_epoch() : self->wall_now();
+}
+
 Reply Script::answer_anywhere(const Call& call) {
     const sim::Process* const self = sim::Process::current();
     const sim::NodeId node = self == nullptr ? sim::NodeId::none : self->node();
-    if (call.verb == Verb::now) {
-        const sim::WallTime time =
-            self == nullptr ? sim::wall_start + world().now().time_since_epoch() : self->wall_now();
-        return static_cast<double>(time.time_since_epoch() / 1ms);
-    }
+    if (call.verb == Verb::now) return static_cast<double>(wall_time().time_since_epoch() / 1ms);
     if (call.verb == Verb::random) {
         constexpr int spare_bits = 11;
         const std::uint64_t bits = world().choices().bits(
@@ -178,6 +179,9 @@ MessageId Script::message_in(std::span<const std::optional<std::string>> texts,
 void Script::note_due(Duration delay, SiteIndex site) {
     if (delay <= 0s || delay > farthest_time) return;
     if (observer != nullptr) observer->note_timer(delay, site);
+    // A message that is put off again and again must not keep the trial going.
+    constexpr std::uint64_t most_for_a_message = 200;
+    if (++dues_ > most_for_a_message * system_context().sent()) return;
     // A clock that a fault has set ahead, or the loop's own request, may make it a little later.
     if (delay <= longest_awaited)
         system_context().note_due(world().now() + delay + design.longest_pause() + 3s);
@@ -189,7 +193,7 @@ void Script::note_times(const Call& call, std::span<const std::optional<std::str
     for (const std::optional<std::string>& each : arguments) {
         const auto time = each ? time_in(*each) : std::nullopt;
         if (!time) continue;
-        const Duration ahead = *time - std::chrono::floor<std::chrono::milliseconds>(now());
+        const Duration ahead = *time - std::chrono::floor<std::chrono::milliseconds>(wall_time());
         // Without a message, this is a heartbeat or a lease of the process, which never ends.
         if (subject != MessageId::none) note_due(ahead, call.site);
         if (observer == nullptr || std::chrono::abs(ahead) > farthest_time) continue;

@@ -60,6 +60,8 @@ public:
     std::map<std::string, sim::StepNumber> key_writes;
 
 private:
+    /// The clock of the current process. Code that runs on a server, or in a promise, has none.
+    sim::WallTime wall_time();
     void add_servers();
     void watch_row(std::size_t table, own::RowChange change, model::database::RowView row,
                    const own::Moment& moment);
@@ -73,6 +75,7 @@ private:
     /// How many random values each node has drawn.
     std::map<sim::NodeId, std::uint32_t> draws_;
     std::uint32_t uuids_ = 0;
+    std::uint64_t dues_ = 0;
     std::uint64_t runs_ = 0;
 };
 
