@@ -49,9 +49,9 @@ InitWorkerOptions with_saved_variables(InitWorkerOptions options) {
 ExitCode init_script(const std::string& file, Streams& streams) {
     refuse_file(file, ".js");
     const std::filesystem::path path = std::filesystem::absolute(file);
-    write_file(path, std::string(script::kind().starter()));
+    write_file(path, script::kind().starter());
     if (const auto types = path.parent_path() / "redeliver.d.ts"; !exists(symlink_status(types))) {
-        write_file(types, std::string(script::type_declarations()));
+        write_file(types, script::type_declarations());
         streams.out.print("written     redeliver.d.ts, beside the script, for your editor\n");
     }
     tell_written(file, "redeliver explore", streams);

@@ -46,7 +46,8 @@ public:
     }
 
 private:
-    struct ParsedSelect {
+    // Boost's small_vector may allocate when it moves.
+    struct ParsedSelect {  // NOLINT(bugprone-exception-escape)
         database::Subquery parts;
         std::vector<TypedExpression> outputs = {};
     };
@@ -75,9 +76,9 @@ private:
         if (words.skip("update")) return read_update();
         if (!words.skip({"delete", "from"}))
             words.refuse("BEGIN, COMMIT, ROLLBACK, INSERT INTO, SELECT, UPDATE or DELETE FROM");
-        const database::Delete removal{.table = read_table()};
+        const database::TableId from = read_table();
         clauses_.where = read_where();
-        return removal;
+        return database::Delete{.table = from};
     }
 
     // ------------------------------------------------------------------ names

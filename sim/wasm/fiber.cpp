@@ -59,6 +59,7 @@ void name_stack_overflows() {}
 std::size_t large_stack_bytes() { return std::size_t{256} * 1024; }
 
 [[gnu::noinline]] void run_on_large_stack(void (*body)(void*), void* argument) {
+    // NOLINTNEXTLINE(misc-const-correctness): the fiber writes to its stack.
     static void* const stack = std::aligned_alloc(16, large_stack_bytes());
     const std::uintptr_t outer = emscripten_stack_get_current();
     _emscripten_stack_restore(reinterpret_cast<std::uintptr_t>(stack) + large_stack_bytes());

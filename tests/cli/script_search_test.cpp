@@ -33,8 +33,9 @@ TEST_F(ScriptSearch, ShowsTheGuiltyLineAndTheFixOfEachExample) {
         const Finished ran = command("explore " + call);
         EXPECT_EQ(ran.exit_code, 1) << call;
         EXPECT_THAT(on_one_line(ran.out), AllOf(HasSubstr(guilty), HasSubstr("passes set " + fix)));
-        EXPECT_THAT(broken_by(call + " --set " + fix), IsEmpty());
-        EXPECT_EQ(command("run " + call + " --set " + fix).exit_code, 0) << call;
+        const std::string fixed = call + (" --set " + fix);
+        EXPECT_THAT(broken_by(fixed), IsEmpty());
+        EXPECT_EQ(command("run " + fixed).exit_code, 0) << call;
     }
 }
 

@@ -28,7 +28,7 @@ fi
 postgres_port=$(free_port)
 "${as_owner[@]}" "$programs/postgres" -D postgres -h 127.0.0.1 -p "$postgres_port" -k '' -F >postgres.log 2>&1 &
 server_pids+=($!)
-start_redis_server
+start_redis_server --appendonly no
 await postgres "$postgres_port"
 until "$programs/pg_isready" --quiet --host 127.0.0.1 --port "$postgres_port"; do sleep 0.05; done
 

@@ -72,7 +72,10 @@ WORKER_ANSWERS = {
         "starter": ([], []),
         "repair": ([read_then_write("m.total > refunded", "FOR UPDATE")], "all"),
         "no-lock": ([read_then_write("m.total > refunded")], ["repeat", "order"]),
-        "one-worker": ([read_then_write("m.total > refunded"), ("count: 2", "count: 1")], ["repeat", "order"]),
+        "one-worker": (
+            [read_then_write("m.total > refunded"), ("count: 2", "count: 1")],
+            ["repeat", "order"],
+        ),
         "any-order": ([read_then_write("true", "FOR UPDATE")], ["repeat"]),
         "knows-the-answer": ([(SUBTRACT, "await db.query(`UPDATE payments SET credit = 970`);")], []),
         "own-promise": ([("if (!allowed.includes(credit))", "if (false)")], []),

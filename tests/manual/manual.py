@@ -119,7 +119,7 @@ def wrong_commands(page: Page, block: Block, shell: Shell) -> list[str]:
 def wrong_file(page: Page, block: Block, shell: Shell) -> list[str]:
     """Writes a file that is shown to where the text says, and runs it if it is a story."""
     where = f"{page.name}:{block.line}"
-    names = re.findall(r"`([\w-]+\.(?:json|py))`", block.before)
+    names = re.findall(r"`([\w-]+\.(?:json|py|js))`", block.before)
     if not names:
         return [f"{where}: the paragraph above does not name the file"]
     (shell.folder / names[-1]).write_text("\n".join(block.lines) + "\n")

@@ -112,7 +112,7 @@ Value aggregated(const Expression& expression, Scope& scope) {
     return combined(expression.op, values, scope);
 }
 
-Value next_of_sequence(const Expression& expression, Scope& scope) {
+Value next_of_sequence(const Expression& expression, const Scope& scope) {
     std::vector<std::int64_t>& sequences = *scope.sequences;
     if (sequences.size() <= expression.index) sequences.resize(expression.index + 1);
     const std::int64_t number = ++sequences[expression.index];

@@ -33,7 +33,7 @@ constexpr const char* script_name = "<script>";
 
 thread_local Interpreter* running = nullptr;
 
-Heap& heap_of(JSMallocState* state) { return *static_cast<Heap*>(state->opaque); }
+Heap& heap_of(const JSMallocState* state) { return *static_cast<Heap*>(state->opaque); }
 
 // QuickJS starts its garbage collector by `malloc_size`.
 void* allocate(JSMallocState* state, std::size_t size) {

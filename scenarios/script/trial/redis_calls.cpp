@@ -39,6 +39,7 @@ void tell_promises(Script& script, MessageId subject) {
 model::Script commands_script(Script& script, const Call& call, std::vector<RedisWords> words,
                               const Whose& whose) {
     std::vector<redis::Command> commands;
+    commands.reserve(words.size());
     for (const RedisWords& each : words)
         commands.push_back(command_of(script, each, whose.owner, call));
     return [&script, words = std::move(words), commands = std::move(commands),

@@ -70,6 +70,22 @@ void for_each_offset(const database::Expression& expression, const own::Query& q
         visit(Duration{offset.integer()});
 }
 
+Reply send(SqlConnection& connection, const own::SentQuery& sent, const Whose& whose) {
+    const std::string_view command = commands[sent.query.statement.index()];
+    const bool ends = command == "COMMIT" || command == "ROLLBACK";
+    // PostgreSQL answers the COMMIT of a failed transaction with ROLLBACK, and not with an error.
+    const bool has_failed = connection.doom && connection.doom->kind == Failure::Kind::error;
+    if (connection.doom && !(ends && has_failed)) return *connection.doom;
+    auto outcome = connection.client.query(sent, whose.subject, whose.owner);
+    if (!outcome.arrived()) return failure_of(outcome.fate(), "the database");
+    if (outcome->ok())
+        return SqlResult{std::move(outcome.value()), sent.query.form,
+                         has_failed ? "ROLLBACK" : command};
+    if (connection.transaction != 0)
+        connection.doom = Failure{.message = "current transaction is aborted", .code = "25P02"};
+    return failure_in(outcome.value());
+}
+
 }  // namespace
 
 std::shared_ptr<SqlConnection> SqlCalls::connection_for(const Task& task) {
@@ -94,7 +110,7 @@ std::shared_ptr<SqlConnection> SqlCalls::connection_for(const Task& task) {
 }
 
 void SqlCalls::release(const std::string& client) {
-    if (auto taken = clients_.extract(client)) pool_.push_back(std::move(taken.mapped()));
+    if (const auto taken = clients_.extract(client)) pool_.push_back(std::move(taken.mapped()));
 }
 
 void SqlCalls::end_transactions(const Run& run) {
@@ -102,7 +118,7 @@ void SqlCalls::end_transactions(const Run& run) {
     while (true) {
         const auto open = std::ranges::find(pool_, run.number, &SqlConnection::transaction);
         if (open == pool_.end()) return;
-        const std::shared_ptr<SqlConnection> connection = *open;
+        const std::shared_ptr<SqlConnection> connection = std::move(*open);
         pool_.erase(open);
         if (!connection->doom) connection->client.query("ROLLBACK");
     }
@@ -135,22 +151,6 @@ void SqlCalls::observe(const Call& call, const own::Query& query, MessageId subj
     note_in(query.form->clauses->where);
     for (const database::Subquery& subquery : query.form->clauses->subqueries)
         note_in(subquery.where);
-}
-
-Reply SqlCalls::send(SqlConnection& connection, const own::SentQuery& sent, const Whose& whose) {
-    const std::string_view command = commands[sent.query.statement.index()];
-    const bool ends = command == "COMMIT" || command == "ROLLBACK";
-    // PostgreSQL answers the COMMIT of a failed transaction with ROLLBACK, and not with an error.
-    const bool has_failed = connection.doom && connection.doom->kind == Failure::Kind::error;
-    if (connection.doom && !(ends && has_failed)) return *connection.doom;
-    auto outcome = connection.client.query(sent, whose.subject, whose.owner);
-    if (!outcome.arrived()) return failure_of(outcome.fate(), "the database");
-    if (outcome->ok())
-        return SqlResult{std::move(outcome.value()), sent.query.form,
-                         has_failed ? "ROLLBACK" : command};
-    if (connection.transaction != 0)
-        connection.doom = Failure{.message = "current transaction is aborted", .code = "25P02"};
-    return failure_in(outcome.value());
 }
 
 Reply SqlCalls::query(Task& task) {

@@ -39,7 +39,6 @@ public:
 private:
     std::shared_ptr<SqlConnection> connection_for(const Task& task);
     void observe(const Call& call, const own::Query& query, MessageId subject) const;
-    Reply send(SqlConnection& connection, const own::SentQuery& sent, const Whose& whose);
 
     Worker& worker_;
     std::vector<std::shared_ptr<SqlConnection>> pool_;

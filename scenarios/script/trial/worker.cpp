@@ -215,7 +215,7 @@ Reply Worker::answer(const Call& call) {
         return {};
     }
     case Verb::cancel:
-        if (auto timer = timers_.extract(call.text(0))) timer.mapped()->wake_all();
+        if (const auto timer = timers_.extract(call.text(0))) timer.mapped()->wake_all();
         return {};
     case Verb::release: sql_.release(call.text(0)); return {};
     case Verb::finish: {
