@@ -157,7 +157,7 @@ public:
             return std::ranges::count(variants_, find_variant(name)) > 0;
         };
         if (!tries("pause_past_timer") &&
-            (system_of(scenario).script() == nullptr || !tries("over_lease")))
+            (system_of(scenario).script() == nullptr || !tries("long_pause")))
             std::erase_if(overlaps_, [](const Attempt& each) { return !each.plan.faults.empty(); });
         if (!overlaps_.empty() || !system_of(scenario).shared_operations().empty())
             scope_.overlaps = overlaps_.size();

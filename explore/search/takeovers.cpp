@@ -38,8 +38,7 @@ std::vector<Attempt> takeovers_of(const Scenario& scenario, const std::vector<Me
     using namespace std::chrono_literals;
     const SystemKind& system = system_of(scenario);
     if (system.script() == nullptr) return {};
-    const Duration timer =
-        std::max(system.longest_timer(), system.thresholds(scenario).lease.value_or(0s));
+    const Duration timer = std::max(system.longest_timer(), system.thresholds(scenario).idle);
     if (timer == 0s) return {};
     // Long enough for a second process to take over, and to finish.
     const Duration length = 2 * timer + 1min;

@@ -2,7 +2,7 @@
 
 broker("sqs");
 queues({webhooks: {}});
-messages((n) => ({total: [37, 151, 402, 613, 88][n - 1]}));
+messages((n) => ({total: [37, 151, 402, 613, 88][(n - 1) % 5]}));
 database({replication: "synchronous"});
 schema(`
     CREATE TABLE payments (id text PRIMARY KEY, refunded integer, credit integer);

@@ -188,7 +188,7 @@ std::string plain_source(std::string text, const std::string& file) {
     return text;
 }
 
-void read_system(json::Reader& system, Scenario& story) {
+void read_script(json::Reader& system, Scenario& story) {
     static std::mutex mutex;
     static std::map<std::string, ScriptKind> known;
     const auto kind_for = [](const json::Value& written, const auto& read) -> const ScriptKind& {
@@ -231,6 +231,6 @@ void read_system(json::Reader& system, Scenario& story) {
 
 }  // namespace
 
-void use_quickjs() { read_scripts_with(read_system); }
+void use_quickjs() { read_scripts_with(read_script); }
 
 }  // namespace redeliver::script

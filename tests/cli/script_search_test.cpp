@@ -33,7 +33,7 @@ TEST_F(ScriptSearch, ShowsTheGuiltyLineAndTheFixOfEachExample) {
         const Finished ran = command("explore " + call);
         EXPECT_EQ(ran.exit_code, 1) << call;
         EXPECT_THAT(on_one_line(ran.out), AllOf(HasSubstr(guilty), HasSubstr("passes set " + fix)));
-        const std::string fixed = call + (" --set " + fix);
+        const std::string fixed = std::string(call).append(" --set ").append(fix);
         EXPECT_THAT(broken_by(fixed), IsEmpty());
         EXPECT_EQ(command("run " + fixed).exit_code, 0) << call;
     }
@@ -88,7 +88,9 @@ TEST_F(ScriptSearch, APausedWorkerWakesUpWhileAnotherHasItsMessage) {
             await m.ack();
         });
         promise.each("owner", (m, {jobs: [job]}) => job.owner !== job.author && "has a stale author");)js");
-    EXPECT_THAT(broken_by("s.js --only over_lease"), ElementsAre("owner"));
+    EXPECT_THAT(broken_by("s.js --only long_pause"), ElementsAre("owner"));
+    EXPECT_THAT(on_one_line(command("explore s.js --only long_pause --no-hints").out),
+                HasSubstr("two processes handle one message"));
 }
 
 }  // namespace script_search_test
