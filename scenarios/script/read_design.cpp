@@ -131,6 +131,7 @@ std::string read_setting(const Declaration& setting, Section& in, pipeline::Desi
                         R"(as "30s", or a list of words that starts with the default)",
                         json::describe(usual), setting.name));
     std::vector<std::string_view> words;
+    words.reserve(usual.children.size());
     for (const Value& each : usual.children) words.emplace_back(each.text);
     const Value& chosen = usual.children[in.reader().choose(key, 0, words)];
     servers.settings.push_back({setting.name,
@@ -330,6 +331,7 @@ private:
 
     void read_promises() {
         std::vector<std::string_view> effects;
+        effects.reserve(servers_.tables.size() + servers_.services.size());
         for (const pipeline::Table& table : servers_.tables) effects.emplace_back(table.name);
         for (const pipeline::Service& service : servers_.services)
             effects.emplace_back(service.name);
