@@ -52,16 +52,24 @@ Json stories_json(const reports::Course& course) {
                          {"only", kinds_json(lesson.prove.only)}});
     Json tasks = Json::list();
     for (const exercises::Exercise& exercise : exercises::all_exercises()) {
-        if (!exercise.story) continue;
+        if (!exercise.is_simulated()) continue;
         std::vector<std::string> task = task_of(exercise);
-        task.push_back(
-            fmt::format("Save the story, and hand in {}.json. The grader takes only {} from it.",
-                        exercise.name, fmt::join(exercise.may_change, ", ")));
-        tasks.add(Json{{"name", exercise.name},
-                       {"title", exercise.title},
-                       {"text", print(*exercise.story)},
-                       {"only", kinds_json(exercises::faults_to_prove(exercise.grading))},
-                       {"task", task}});
+        const exercises::Answer starter = starters_of(exercise).front();
+        task.push_back(fmt::format("Save the {}, and hand in {}. The grader takes only {} from it.",
+                                   exercise.script ? "script" : "story", starter.file,
+                                   exercise.script
+                                       ? "the handlers"
+                                       : fmt::to_string(fmt::join(exercise.may_change, ", "))));
+        Json entry{{"name", exercise.name},
+                   {"title", exercise.title},
+                   {"text", starter.text},
+                   {"only", kinds_json(exercises::faults_to_prove(exercise.grading))},
+                   {"task", task}};
+        if (exercise.script) {
+            entry.add("file", starter.file);
+            entry.add("settings", Json::list());
+        }
+        tasks.add(std::move(entry));
     }
     return {{"lessons", lessons}, {"exercises", tasks}};
 }
