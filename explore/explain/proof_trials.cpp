@@ -89,6 +89,9 @@ Scenario small_story(Scenario story, const Plan& plan, const std::string& settin
     // A system with no `smaller` settings defines its own messages, so keep its workload.
     const bool share_rows = !system_of(story).shared_operations().empty();
     if (!smaller.empty()) story.workload = {.runs = 0, .messages = few_messages(plan, share_rows)};
+    // A script's rows are shared across sessions too.
+    if (!smaller.empty() && system_of(story).script() != nullptr)
+        story.workload.messages.back().session = 2;
     return story;
 }
 

@@ -145,6 +145,20 @@ std::string bystanders_text(const Recording& recording, const Step& crash,
                        fmt::join(names, " and "));
 }
 
+/// Steps count as repeats whatever their numbers are, but a script's bug may turn on one of those.
+bool has_other_numbers(const Recording& recording, const ChainLink& link) {
+    if (recording.script == nullptr) return false;
+    const auto words_of = [&](StepNumber number) {
+        std::string text = sentence_of(recording, *find_step(recording, number));
+        for (const std::string& node : recording.nodes)
+            if (const std::size_t at = text.find(node); at != std::string::npos)
+                text.erase(at, node.size());
+        return text;
+    };
+    return std::ranges::any_of(
+        link.repeats, [&](StepNumber each) { return words_of(each) != words_of(link.step); });
+}
+
 std::string repeats_text(const Recording& recording, const ChainLink& link) {
     if (link.repeats.empty()) return {};
     const auto process_of = [&](StepNumber number) {
@@ -159,7 +173,8 @@ std::string repeats_text(const Recording& recording, const ChainLink& link) {
     const std::string names =
         others.size() > most_names ? "other processes" : fmt::to_string(fmt::join(others, " and "));
     return fmt::format(
-        " This happens {} more times{}, until {}.", grouped(link.repeats.size()),
+        " This happens {} more times{}{}, until {}.", grouped(link.repeats.size()),
+        has_other_numbers(recording, link) ? ", with other numbers" : "",
         others.empty() ? "" : ", also with " + names,
         moment(executed_at(recording, *find_step(recording, link.repeats.back())).at));
 }

@@ -320,11 +320,20 @@ private:
     void add_default_api() {
         if (std::ranges::contains(servers_.handlers, Trigger::request, &pipeline::Handler::trigger))
             return;
-        if (servers_.queues.empty() || servers_.queues.front().is_dead_letter_queue ||
-            find_named(servers_.handlers, "api") != nullptr)
+        // A scheduler needs no messages. It gets one that does nothing, because a trial starts with
+        // that.
+        const bool needs_no_messages = servers_.queues.empty() && !handlers_.empty() &&
+                                       std::ranges::all_of(promises_, [](const Declaration& each) {
+                                           return each.what == "promise.always";
+                                       });
+        const bool has_queue =
+            !servers_.queues.empty() && !servers_.queues.front().is_dead_letter_queue;
+        if (!(has_queue || needs_no_messages) || find_named(servers_.handlers, "api") != nullptr)
             design_.program->refuse_at(0,
                                        "found no onRequest and no queue, so no message would come; "
-                                       "'redeliver init script' writes an example");
+                                       "add one, or use only loop and promise.always");
+        if (needs_no_messages && !design_.workload)
+            design_.workload = json::parse(R"({"runs": 1})", "");
         servers_.handlers.push_back({.name = "api"});
         design_.handlers.emplace_back();
     }
@@ -394,7 +403,8 @@ private:
                                           callee == "publish" || callee == "http" ||
                                           callee == "work" || callee == "note"
                                     : callee.ends_with(".ack") || callee.ends_with(".nack") ||
-                                          callee.ends_with(".extend") || callee.ends_with(".query");
+                                          callee.ends_with(".extend") ||
+                                          callee.ends_with(".query") || callee.contains("redis.");
         if (!has_effect) return {};
         std::vector<scenarios::CoveragePoint>& points = servers_.coverage_points;
         std::string path = fmt::format("line {}", site.line);

@@ -122,6 +122,12 @@ public:
             all.back().session = all.back().session % std::max(load.sessions, 1U) + 1;
         return all;
     }
+    /// A script's values and races depend on its messages' numbers and keys, so a few are kept as
+    /// they are.
+    std::vector<std::string> smaller(const Scenario& story) const override {
+        constexpr std::uint64_t few = 6;
+        return message_count(story) <= few ? std::vector<std::string>() : OwnKind::smaller(story);
+    }
     bool nests_settings() const override { return true; }
     std::vector<scenarios::HandlerStep> handler_steps() const override {
         return steps_to_pin(*design_);

@@ -75,6 +75,25 @@ TEST_F(ScriptSearch, MessagesWithDifferentKeysRaceForOneRow) {
     }
 }
 
+// Reading the token again narrows the race between two keys, but does not close it.
+TEST_F(ScriptSearch, AFixIsNotProvenOnOneKeyAlone) {
+    write("s.js",
+          R"js(settings({reread: false}); broker("rocketmq", {flush: "sync"}); queues({q: {}});
+        workload({runs: 2}); database({replication: "synchronous"});
+        schema(`CREATE TABLE login (token integer, is_off boolean); INSERT INTO login VALUES (0, false)`);
+        service("oauth", {state: {n: 0}}, ({token}, s) => (token === s.n ? {token: ++s.n} : {}));
+        const load = async () => (await db.query(`SELECT token FROM login`)).rows[0].token;
+        consume("q", {count: 2}, async (m) => {
+            const token = await load(), reply = await http("oauth", {token});
+            if (reply.token) await db.query(`UPDATE login SET token = $1`, [reply.token]);
+            else if (!cfg.reread || (await load()) === token) await db.query(`UPDATE login SET is_off = true`);
+            await m.ack();
+        });
+        promise.always("live", ({login: [row], oauth}) => row.is_off && row.token === oauth.n && "is off");)js");
+    EXPECT_THAT(on_one_line(command("explore s.js").out),
+                AllOf(HasSubstr("set reread=true"), testing::Not(HasSubstr("passes set"))));
+}
+
 // The second worker finishes within milliseconds, so a pause of a fixed length ends too late.
 TEST_F(ScriptSearch, APausedWorkerWakesUpWhileAnotherHasItsMessage) {
     write("s.js", R"js(broker("sqs"); queues({q: {}}); workload({runs: 1});

@@ -54,7 +54,6 @@ TEST_F(Scripts, AnAtomicFunctionTakesATimestamp) {
 TEST_F(Scripts, ALoopThatWritesForEverLetsTheTrialEnd) {
     const Finished ran = replay(
         R"js(schema("CREATE TABLE beat (id text, n integer); INSERT INTO beat VALUES ('a', 0)");
-        onRequest(() => {});
         loop("heart", () => db.query("UPDATE beat SET n = n + 1"));
         promise.always("few", ({beat: [{n}]}) => n > 5000 && "beats on");)js");
     EXPECT_EQ(ran.exit_code, 0) << ran.out;
@@ -103,6 +102,8 @@ TEST_F(Scripts, EachMistakeGetsOneLineWithItsPlace) {
         {handler("await db.query('INSERT INTO t VALUES ($1)', [redis.get('a')]);"),
          "an await is missing"},
         {"\ndb.query('SELECT 1');", "outside all handlers"},
+        {"onRequest(() => {});\npromise.each('p', (m) => { m.id && 'is lost'; });",
+         "never returns a value"},
         {"broker('sqs');\nqueues({q: {partitions: 2}});", "partitions"},
         {"onRequest(() => {});\nloop('l', () => db.query(`INSERT INTO t VALUES ('x')`));\n"
          "schema('CREATE TABLE t (a text)'); promise.atMostOnce('t');",
@@ -130,7 +131,9 @@ TEST_F(Scripts, WhatWasNotCheckedIsUnproven) {
     for (const auto& [ran, said] :
          {std::pair{explored("", ""), "declares no promise"},
           {explored("", "promise.each('blind', () => false);"), "blind"},
-          {explored("if (m.id === 'none') await work(m.id, 1);", once), "s.js:3 never ran"}}) {
+          {explored("if (m.id === 'none') await work(m.id, 1);", once), "s.js:3 never ran"},
+          {explored("if (m.id === 'none') await pay('card');", "const pay = http;" + once),
+           "s.js:3 never ran"}}) {
         EXPECT_EQ(ran.exit_code, 2);
         EXPECT_THAT(on_one_line(ran.out), AllOf(HasSubstr("UNPROVEN"), HasSubstr(said)));
     }
@@ -151,6 +154,14 @@ TEST_F(Scripts, AnExplanationShowsTheLineOfEachWriteInATransaction) {
     EXPECT_THAT(on_one_line(command("explore s.js").out),
                 AllOf(HasSubstr("(id=message-1) [line 8]"), HasSubstr("(n=-1) [line 9]"),
                       HasSubstr("leads to the finding 'n is -1'")));
+}
+
+TEST_F(Scripts, RepeatedStepsDoNotClaimTheSameValues) {
+    write("s.js", R"js(workload({runs: 1});
+        onRequest(async (m) => { for (let n = 1; n < 40; ++n) await redis.set(m.id, n); });
+        promise.each("small", (m, {redis}) => redis[m.id] > 4 && "is too large");)js");
+    EXPECT_THAT(on_one_line(command("explore s.js").out),
+                HasSubstr("more times, with other numbers"));
 }
 
 TEST_F(Scripts, ACaseContainsItsScript) {

@@ -148,6 +148,7 @@ void Interpreter::evaluate() {
     for (const auto& [name, function] : {std::pair{"send", &native<&Interpreter::send>},
                                          {"ask", &native<&Interpreter::ask>},
                                          {"watch", &native<&Interpreter::watch>},
+                                         {"returnsValue", &native<&Interpreter::returns_value>},
                                          {"site", &native<&Interpreter::site>},
                                          {"line", &native<&Interpreter::line>},
                                          {"nearest", &native<&Interpreter::nearest>},
@@ -473,6 +474,10 @@ JSValue Interpreter::watch(int, const JSValue* arguments) {
     return JS_UNDEFINED;
 }
 
+JSValue Interpreter::returns_value(int, const JSValue* arguments) {
+    return JS_NewBool(context_, redeliver_js_returns_value(arguments[0]));
+}
+
 JSValue Interpreter::site(int, const JSValue*) { return JS_NewUint32(context_, current_site()); }
 
 JSValue Interpreter::line(int, const JSValue*) {
@@ -515,12 +520,12 @@ std::vector<Interpreter::GlobalUse> Interpreter::global_uses() {
     LoadingHost host;
     enter(host, [&] {
         for (const redeliver_js_use& use : globals_) {
-            std::array variable = {JS_AtomToString(context_, use.global),
-                                   checked(redeliver_js_global(context_, use.global))};
-            all.push_back({text_of(variable[0]), static_cast<std::uint32_t>(use.line),
+            JSValue value = checked(redeliver_js_global(context_, use.global));
+            all.push_back({text_of(JS_AtomToString(context_, use.global)),
+                           static_cast<std::uint32_t>(use.line),
                            static_cast<std::uint32_t>(use.column),
                            redeliver_js_has_global(context_, use.global) > 0,
-                           JS_ToBool(context_, call_entry("isApi", variable)) > 0});
+                           text_of(call_entry("apiName", {&value, 1}))});
         }
     });
     return all;

@@ -51,7 +51,8 @@ public:
         std::uint32_t line = 0;
         std::uint32_t column = 0;
         bool is_defined = false;
-        bool is_api = false;
+        /// The part of the API that the variable holds, such as `db.query`, or empty.
+        std::string api_name;
     };
     std::vector<GlobalUse> global_uses();
     /// Only their lines and columns are set.
@@ -99,6 +100,7 @@ private:
     JSValue send(int count, const JSValue* arguments);
     JSValue ask(int count, const JSValue* arguments);
     JSValue watch(int count, const JSValue* arguments);
+    JSValue returns_value(int count, const JSValue* arguments);
     JSValue site(int count, const JSValue* arguments);
     JSValue line(int count, const JSValue* arguments);
     JSValue nearest(int count, const JSValue* arguments);

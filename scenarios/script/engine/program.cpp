@@ -77,15 +77,17 @@ Program::Program(const std::string& file_name, std::string source, std::string s
             refuse_at(use.line, without_node(use.name));
         if (!use.is_defined)
             refuse_at(use.line, interpreter.ask_while_loading("undefinedName", {use.name}));
-        uses_redis |= use.is_api && use.name == "redis";
+        uses_redis |= use.api_name.starts_with("redis");
     }
     sites = interpreter.call_sites();
     for (Site& site : sites | std::views::drop(1)) {
         std::uint32_t start = 0;
         std::tie(site.callee, start) = callee_before(file.lines.at(site.line - 1), site.column);
-        site.is_api = std::ranges::any_of(globals, [&](const Interpreter::GlobalUse& use) {
-            return use.is_api && use.line == site.line && use.column == start;
+        const auto root = std::ranges::find_if(globals, [&](const Interpreter::GlobalUse& use) {
+            return !use.api_name.empty() && use.line == site.line && use.column == start;
         });
+        site.is_api = root != globals.end();
+        if (site.is_api) site.callee.replace(0, root->name.size(), root->api_name);
         if (const std::string mistake =
                 site.is_api ? interpreter.ask_while_loading("unknownMember", {site.callee}) : "";
             !mistake.empty())

@@ -98,3 +98,13 @@ JSValue redeliver_js_new_promise(JSContext* context) {
 void redeliver_js_settle(JSContext* context, JSValue promise, JSValue value, int rejects) {
     fulfill_or_reject_promise(context, promise, value, rejects);
 }
+
+int redeliver_js_returns_value(JSValue value) {
+    const JSFunctionBytecode* const function = JS_GetFunctionBytecode(value);
+    if (!function) return 1;
+    for (int at = 0; at < function->byte_code_len; at += short_opcode_info(function->byte_code_buf[at]).size) {
+        const int op = function->byte_code_buf[at];
+        if (op == OP_return || op == OP_return_async || op == OP_tail_call || op == OP_tail_call_method) return 1;
+    }
+    return 0;
+}

@@ -30,6 +30,8 @@ void redeliver_js_disable_eval(JSContext* context);
 /* Makes the interpreter ask its interrupt handler at the next branch or call. */
 void redeliver_js_interrupt_soon(JSContext* context);
 size_t redeliver_js_pending_jobs(JSRuntime* runtime);
+/* Whether any path of the function ends in a `return` with a value. */
+int redeliver_js_returns_value(JSValue value);
 /* A promise without its two resolving functions, which cost more than the promise itself. */
 JSValue redeliver_js_new_promise(JSContext* context);
 void redeliver_js_settle(JSContext* context, JSValue promise, JSValue value, int rejects);

@@ -59,8 +59,11 @@ function loaded() {
 /** @param {string} kind */
 const countingPromise = (kind) => (/** @type {string} */ effect) => declare(`promise.${kind}`, effect, {});
 /** @param {string} kind */
-const promiseInCode = (kind) => (/** @type {string} */ name, /** @type {Function} */ check) =>
-    declare(`promise.${kind}`, name, {}, expect(check, "function", `the second argument of promise.${kind}`));
+const promiseInCode = (kind) => (/** @type {string} */ name, /** @type {Function} */ check) => {
+    if (!host.returnsValue(expect(check, "function", `the second argument of promise.${kind}`)))
+        refuse("found a promise whose function never returns a value, so it cannot break; return a phrase if it is broken");
+    declare(`promise.${kind}`, name, {}, check);
+};
 /** @param {string} what */
 const section = (what) => (/** @type {object} */ keys) => declare(what, "", withUnits(expect(keys, "object", what)));
 

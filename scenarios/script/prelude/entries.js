@@ -98,7 +98,11 @@ let endState;
 const entries = {
     loaded,
     declarations: () => JSON.stringify(declared),
-    isApi: (/** @type {string} */ name, /** @type {unknown} */ value) => Object.hasOwn(api, name) && api[name] === value,
+    /** What a global variable holds, such as "db.query", even if the script has given it another name. */
+    apiName: (/** @type {unknown} */ value) =>
+        Object.keys(api).find((name) => api[name] === value) ??
+        ["db", "redis"].flatMap((root) => Object.getOwnPropertyNames(api[root]).filter((key) => api[root][key] === value).map((key) => `${root}.${key}`))[0] ??
+        "",
     undefinedName: (/** @type {string} */ name) =>
         `found ${name}, which is not defined${advice(name, Object.getOwnPropertyNames(globalThis))}`,
     unknownMember(/** @type {string} */ callee) {
@@ -134,7 +138,7 @@ const entries = {
     },
     /** @type {(run: string, index: string, fields: string, queue: string) => void} */
     request(run, index, fields, queue) {
-        runHandler(run, bodies[index] ?? ((/** @type {object} */ m) => calls.publish(queue, m)), JSON.parse(fields));
+        runHandler(run, bodies[index] ?? ((/** @type {object} */ m) => queue && calls.publish(queue, m)), JSON.parse(fields));
     },
     /** @type {(run: string, index: string, fields: string, attempt: string) => void} */
     deliver(run, index, fields, attempt) {

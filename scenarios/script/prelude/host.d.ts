@@ -7,6 +7,7 @@ declare const host: {
     ask(verb: number, site: number, ...texts: unknown[]): any;
     /** Ends the run when the promise settles. */
     watch(run: string, promise: Promise<unknown>): void;
+    returnsValue(body: Function): boolean;
     site(): number;
     line(): number;
     nearest(word: string, ...known: string[]): string;

@@ -186,6 +186,9 @@ std::optional<std::string> Checks::evaluate(const Promise& promise, const char* 
 
 Reply Checks::state(const std::string& part) {
     read_[running_].insert(part);
+    // What led to a wrong row may be a command of Redis, which the promise has not read.
+    if (model::Recording* const recording = script_.system_context().annotated())
+        recording->counted[running_->name].may_read_all = true;
     const auto name = [&](MessageId message) { return '"' + name_for_prelude(message) + '"'; };
     if (part == "accepted") return JsonText{json_of("[]", accepted_, name)};
     if (part == "abandoned") {

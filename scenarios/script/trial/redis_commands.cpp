@@ -131,9 +131,7 @@ redis::Command command_of(Script& script, const RedisWords& words, MessageId own
         // A key of a message may be a lock or a lease, and a loop may wait for its end.
         else if (owner != MessageId::none && *threshold <= std::chrono::minutes{10} &&
                  script.design.longest_pause() > Duration{})
-            script.system_context().note_due(script.world().now() + *threshold +
-                                             script.design.longest_pause() +
-                                             std::chrono::seconds{3});
+            script.await_loops(*threshold);
     }
     return command;
 }

@@ -179,6 +179,10 @@ MessageId Script::message_in(std::span<const std::optional<std::string>> texts,
 void Script::note_due(Duration delay, SiteIndex site) {
     if (delay <= 0s || delay > farthest_time) return;
     if (observer != nullptr) observer->note_timer(delay, site);
+    await_loops(delay);
+}
+
+void Script::await_loops(Duration delay) {
     // A message that is put off again and again must not keep the trial going.
     constexpr std::uint64_t most_for_a_message = 200;
     if (++dues_ > most_for_a_message * system_context().sent()) return;

@@ -38,6 +38,8 @@ public:
     void note_times(const Call& call, std::span<const std::optional<std::string>> arguments,
                     MessageId subject);
     /// Makes the trial wait until a loop can have acted on something that is due after `delay`.
+    void await_loops(Duration delay);
+    /// Like `await_loops`, for a time that is one of the design's timers.
     void note_due(Duration delay, SiteIndex site);
     /// The names of the settings that messages, services and promises have read, between spaces.
     std::string settings_of_world() { return checks.settings_read() + services.settings_read(); }
