@@ -153,12 +153,15 @@ public:
                 variants_));
             scope_.challenge = std::move(challenge->says);
         }
-        const auto tries = [&](std::string_view name) {
-            return std::ranges::count(variants_, find_variant(name)) > 0;
-        };
-        if (!tries("pause_past_timer") &&
-            (system_of(scenario).script() == nullptr || !tries("long_pause")))
-            std::erase_if(overlaps_, [](const Attempt& each) { return !each.plan.faults.empty(); });
+        // A race that needs a fault is tried only if that kind of fault is.
+        std::erase_if(overlaps_, [&](const Attempt& each) {
+            if (each.plan.faults.empty()) return false;
+            const std::string_view kind =
+                std::holds_alternative<sim::Latency>(each.plan.faults.front().what) ? "latency"
+                : system_of(scenario).script() != nullptr                           ? "long_pause"
+                                                          : "pause_past_timer";
+            return std::ranges::count(variants_, find_variant(kind)) == 0;
+        });
         if (!overlaps_.empty() || !system_of(scenario).shared_operations().empty())
             scope_.overlaps = overlaps_.size();
         for (const Site& site : own_.sites) {

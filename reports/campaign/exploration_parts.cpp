@@ -147,11 +147,9 @@ std::vector<Fact> scope_facts(const Explored& explored) {
         facts.push_back({"races", "none was tried, because no two messages have the same session"});
     else if (scope.overlaps)
         facts.push_back(
-            {"races",
-             counted(scope.overlaps_tried, "trial") +
-                 (is_script(explored)
-                      ? " in which two messages overlap, or two processes handle one message"
-                      : " in which two messages of a session overlap")});
+            {"races", counted(scope.overlaps_tried, "trial") +
+                          (is_script(explored) ? " of races, which may use latency or a long_pause"
+                                               : " in which two messages of a session overlap")});
     if (scope.faults == 2) facts.push_back({"pairs", pairs_sentences(scope)});
     return facts;
 }

@@ -116,6 +116,10 @@ private:
                                                            : sim::Network::Continuity::any_session},
                          [&](model::DatabaseRequest& slot) {
                              slot.unprepared() = statement;
+                             // PostgreSQL draws an id some time before it commits, even without
+                             // BEGIN. The model does both at once, so the request's latency stands
+                             // for that time.
+                             if (statement.extension) server_.draw_serial_ids(slot.unprepared());
                              slot.batch = std::move(batch);
                          });
         if (!outcome.arrived()) is_cut_off_ = (begins || is_in_transaction_) && !ends;

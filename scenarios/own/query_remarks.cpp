@@ -45,7 +45,7 @@ std::string statement_text(const SentQuery& sent) {
     return text;
 }
 
-std::string rows_text(const SqlAnswer& answer) {
+std::string rows_text(const SqlAnswer& answer, const QueryForm& form) {
     constexpr std::size_t most_shown = 3;
     if (answer.rows.empty()) return "no row";
     if (answer.rows.size() > most_shown) return sim::counted(answer.rows.size(), "row");
@@ -54,7 +54,8 @@ std::string rows_text(const SqlAnswer& answer) {
         std::vector<std::string> fields;
         fields.reserve(row.size());
         for (std::size_t column = 0; column < row.size(); ++column)
-            fields.push_back(answer.columns[column] + '=' + column_text(row[column]));
+            fields.push_back(answer.columns[column] + '=' +
+                             column_text(row[column], {.type = form.types[column]}));
         rows.push_back(fmt::format("({})", fmt::join(fields, " ")));
     }
     return fmt::to_string(fmt::join(rows, ", "));
@@ -91,7 +92,7 @@ void remark_on_query(const DatabaseServer& server, const SentQuery& sent, const 
     remark.sentence =
         fmt::format("{} runs {}", sim::Process::current()->name(), statement_text(sent));
     if (is_read) {
-        remark.sentence += ", and finds " + rows_text(answer);
+        remark.sentence += ", and finds " + rows_text(answer, *sent.query.form);
     } else if (answer.affected == 0) {
         remark.sentence += ", and changes no row";
     } else {

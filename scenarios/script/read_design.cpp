@@ -320,8 +320,7 @@ private:
     void add_default_api() {
         if (std::ranges::contains(servers_.handlers, Trigger::request, &pipeline::Handler::trigger))
             return;
-        // A scheduler needs no messages. It gets one that does nothing, because a trial starts with
-        // that.
+        // A scheduler needs no messages.
         const bool needs_no_messages = servers_.queues.empty() && !handlers_.empty() &&
                                        std::ranges::all_of(promises_, [](const Declaration& each) {
                                            return each.what == "promise.always";
@@ -333,7 +332,7 @@ private:
                                        "found no onRequest and no queue, so no message would come; "
                                        "add one, or use only loop and promise.always");
         if (needs_no_messages && !design_.workload)
-            design_.workload = json::parse(R"({"runs": 1})", "");
+            design_.workload = json::parse(R"({"runs": 0})", "");
         servers_.handlers.push_back({.name = "api"});
         design_.handlers.emplace_back();
     }

@@ -94,6 +94,43 @@ TEST_F(ScriptSearch, AFixIsNotProvenOnOneKeyAlone) {
                 AllOf(HasSubstr("set reread=true"), testing::Not(HasSubstr("passes set"))));
 }
 
+TEST_F(ScriptSearch, SerialIdsCommitOutOfOrderWithoutATransaction) {
+    const auto with_writers = [&](const std::string& count) {
+        write("s.js", "const count = " + count +
+                          R"js(; database({replication: "synchronous"}); workload({runs: 3});
+            schema(`CREATE TABLE outbox (seq bigserial, id text UNIQUE)`);
+            broker("sqs"); queues({q: {}});
+            consume("q", {count}, async (m) => {
+                await db.query(`INSERT INTO outbox (id) VALUES ($1) ON CONFLICT DO NOTHING`, [m.id]);
+                await m.ack();
+            });
+            let cursor = 0;
+            loop("relay", async () => {
+                for (const row of (await db.query(`SELECT * FROM outbox WHERE seq > $1 ORDER BY seq`, [cursor])).rows) {
+                    note(row.id, "sent");
+                    cursor = row.seq;
+                }
+            });
+            promise.noneLost("sent");)js");
+        return broken_by("s.js");
+    };
+    EXPECT_THAT(with_writers("2"), ElementsAre("sent_none_lost"));
+    EXPECT_THAT(with_writers("1"), IsEmpty());
+    // One process serves requests at once. No single fault fits between this relay's slow polls.
+    write("s.js",
+          R"js(workload({runs: 2}); schema(`CREATE TABLE outbox (seq serial, id text UNIQUE)`);
+        onRequest((m) => db.query(`INSERT INTO outbox (id) VALUES ($1) ON CONFLICT DO NOTHING`, [m.id]));
+        let cursor = 0;
+        loop("relay", {pause: "20s"}, async () => {
+            for (const row of (await db.query(`SELECT * FROM outbox WHERE seq > $1 ORDER BY seq`, [cursor])).rows) {
+                note(row.id, "sent");
+                cursor = row.seq;
+            }
+        });
+        promise.noneLost("sent");)js");
+    EXPECT_THAT(broken_by("s.js --only latency"), ElementsAre("sent_none_lost"));
+}
+
 // The second worker finishes within milliseconds, so a pause of a fixed length ends too late.
 TEST_F(ScriptSearch, APausedWorkerWakesUpWhileAnotherHasItsMessage) {
     write("s.js", R"js(broker("sqs"); queues({q: {}}); workload({runs: 1});
@@ -109,7 +146,7 @@ TEST_F(ScriptSearch, APausedWorkerWakesUpWhileAnotherHasItsMessage) {
         promise.each("owner", (m, {jobs: [job]}) => job.owner !== job.author && "has a stale author");)js");
     EXPECT_THAT(broken_by("s.js --only long_pause"), ElementsAre("owner"));
     EXPECT_THAT(on_one_line(command("explore s.js --only long_pause --no-hints").out),
-                HasSubstr("two processes handle one message"));
+                HasSubstr("trials of races"));
 }
 
 }  // namespace script_search_test

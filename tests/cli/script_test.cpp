@@ -164,6 +164,21 @@ TEST_F(Scripts, RepeatedStepsDoNotClaimTheSameValues) {
                 HasSubstr("more times, with other numbers"));
 }
 
+TEST_F(Scripts, AKafkaRecordHasTheLineOfItsPublish) {
+    write("s.js", R"js(broker("kafka"); queues({q: {}}); workload({runs: 1}); service("audit");
+        onRequest(async (m) => { await http("audit");
+            await publish("q", m); });
+        consume("q", (m) => m.ack());
+        promise.noneLost("audit");)js");
+    ASSERT_EQ(command("report s.js --set faults={} --out out").exit_code, 0);
+    std::istringstream steps(text("out/trace.jsonl"));
+    std::vector<int> lines;
+    for (std::string each; std::getline(steps, each);)
+        if (const auto step = nlohmann::json::parse(each); step.value("kind", "") == "Appended")
+            lines.push_back(step.value("script_line", 0));
+    EXPECT_THAT(lines, testing::ElementsAre(3));
+}
+
 TEST_F(Scripts, ACaseContainsItsScript) {
     ASSERT_EQ(command("init script s.js").exit_code, 0);
     EXPECT_EQ(command("run s.js").exit_code, 0);

@@ -86,6 +86,7 @@ public:
 
     sim::Exchanges<DatabaseRequest, database::Result>& exchanges() { return exchanges_; }
     const database::Server& server() const { return server_; }
+    void draw_serial_ids(database::Statement& statement) { server_.draw_serial_ids(statement); }
 
     void on_request(sim::ExchangeId exchange) override;
     void on_disconnect(sim::SessionNumber number) override;

@@ -39,6 +39,7 @@ public:
     void retain(sim::Duration time) { configuration_.retain = time; }
     std::size_t connections() const { return sessions_.size(); }
     std::size_t take_connections();
+    std::vector<std::int64_t>& sequences() { return sequences_; }
     void close_taken_connections() { taken_ = 0; }
 
     SqlState connect(SessionId id);

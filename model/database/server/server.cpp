@@ -2,7 +2,11 @@
 
 #include <utility>
 
+#include <algorithm>
+#include <ranges>
+
 #include "model/database/server/engine.h"
+#include "model/database/statements/extension.h"
 #include "sim/ensure.h"
 
 namespace redeliver::model::database {
@@ -72,6 +76,25 @@ void Server::for_each_row(TableId table, const std::function<void(RowView)>& vis
 }
 
 std::uint64_t Server::digest() const { return engine_->digest(); }
+
+void Server::draw_serial_ids(Statement& statement) {
+    using enum Expression::Op;
+    const auto is_serial = [](const Expression& each) {
+        return uses(each, next_number, next_number);
+    };
+    if (!statement.extension ||
+        std::ranges::none_of(statement.extension->clauses->rows | std::views::join, is_serial))
+        return;
+    auto clauses = std::make_shared<Clauses>(*statement.extension->clauses);
+    Scope scope{.sequences = &engine_->sequences()};
+    const auto draw = [&](this const auto& self, Expression& each) -> void {
+        if (each.op == next_number) each = {.constant = evaluate(each, scope)};
+        std::ranges::for_each(each.operands, self);
+    };
+    std::ranges::for_each(clauses->rows | std::views::join, draw);
+    statement.extension =
+        std::make_shared<Extension>(std::move(clauses), statement.extension->arguments);
+}
 
 std::size_t Server::take_connections() { return engine_->take_connections(); }
 

@@ -92,6 +92,9 @@ public:
     std::size_t take_connections();
     void close_taken_connections();
 
+    /// Gives the rows of an INSERT their serial ids now, and not when it executes.
+    void draw_serial_ids(Statement& statement);
+
     /// Sessions that are connected, orphans included.
     std::size_t connections() const;
 

@@ -82,6 +82,7 @@ Reply QueueCalls::publish(Task& task) {
     sent.sharding_key = java_hash(sent.key);
     return worker_.with_faults(
         task, message, request_for(pipeline::Verb::publish, script), [&] -> Reply {
+            script.lines.note_publish(message, request_for(pipeline::Verb::publish, script));
             script.note_due(sent.after, call.site);
             if (queue->is_final)
                 script.transport->dead_letter_owners.emplace(message, owner_name(worker_.handler));

@@ -128,7 +128,11 @@ void remark_on_read(Script& script, const Call& call, MessageId subject, sim::St
     };
     model::Recording::Remark& remark = recording.remarks[step];
     // The model's own words take the key of any SET NX to be a mark that a message is done.
-    if (operation_of(commands.front()) == "SET NX") remark.finding = "gets " + shown(reply);
+    if (operation_of(commands.front()) == "SET NX") {
+        remark.finding = shown(reply);
+        remark.sentence =
+            fmt::format("{} gets the reply {}", sim::Process::current()->name(), remark.finding);
+    }
     if (std::ranges::any_of(script.key_writes, is_own_write)) return;
     remark.sentence = fmt::format("{} runs {}, and gets {}", sim::Process::current()->name(),
                                   call.verb == Verb::redis    ? text_of(commands.front())

@@ -11,6 +11,12 @@ void ScriptLines::note(SiteIndex site) {
     positions_[&self] = {self.node(), self.incarnation(), program_.sites[site].line};
 }
 
+void ScriptLines::note_publish(MessageId message, sim::OperationKind request) {
+    if (context_.annotated() == nullptr) return;
+    const Position& own = positions_[sim::Process::current()];
+    publishers_[{own.node, message, request}] = own;
+}
+
 void ScriptLines::note_write(Writers& writers, std::size_t table, SiteIndex site) const {
     if (context_.annotated() == nullptr) return;
     const std::uint32_t line = program_.sites[site].line;
@@ -33,21 +39,20 @@ void ScriptLines::note_row(std::size_t table, sim::StepNumber step) {
 
 void ScriptLines::observe(const sim::Step& step) {
     model::Recording& recording = *context_.annotated();
-    const auto inherit = [&](sim::StepNumber from) {
-        const auto caller = callers_.find(from);
-        // A publish may lead to a delivery, which is no part of the publisher's line.
-        if (caller == callers_.end() ||
-            (recording.role(step.actor) == model::Role::actor && step.actor != caller->second.node))
-            return;
-        callers_[step.number] = caller->second;
-        recording.script_lines[step.number] = caller->second.line;
+    const auto assign = [&](const Position& caller) {
+        if (caller.line == 0) return;
+        callers_[step.number] = caller;
+        recording.script_lines[step.number] = caller.line;
     };
+    const auto* const sent = step.as<sim::Sent>();
     if (const auto own = positions_.find(sim::Process::current());
         own != positions_.end() && own->second.node == step.actor &&
-        own->second.incarnation == step.incarnation) {
-        if (own->second.line == 0) return;
-        callers_[step.number] = own->second;
-        recording.script_lines[step.number] = own->second.line;
+        own->second.incarnation == step.incarnation && (own->second.line != 0 || sent == nullptr))
+        return assign(own->second);
+    // Any other request comes from a client library, and is no part of the call before it.
+    if (sent != nullptr) {
+        const auto publisher = publishers_.find({step.actor, step.subject, sent->operation});
+        if (publisher != publishers_.end()) assign(publisher->second);
         return;
     }
     // What a server, the network or a fault does belongs to the request or the work that led to it.
@@ -56,9 +61,14 @@ void ScriptLines::observe(const sim::Step& step) {
     if (cause == nullptr || step.as<sim::Resumed>() != nullptr ||
         cause->as<sim::Crashed>() != nullptr || recording.role(step.actor) == model::Role::user)
         return;
+    const auto caller = callers_.find(step.cause);
+    if (caller == callers_.end()) return;
+    // A publish may lead to a delivery, which is no part of the publisher's line.
+    if (recording.role(step.actor) == model::Role::actor && step.actor != caller->second.node)
+        return;
     if (cause->subject == step.subject || cause->as<sim::Sent>() != nullptr ||
         cause->as<sim::FaultFired>() != nullptr)
-        inherit(step.cause);
+        assign(caller->second);
 }
 
 }  // namespace redeliver::script

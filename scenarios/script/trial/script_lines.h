@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <tuple>
 
 #include "scenarios/own/system_context.h"
 #include "scenarios/script/engine/program.h"
@@ -17,6 +18,10 @@ public:
     void enter(SiteIndex site) {
         if (context_.annotated() != nullptr) note(site);
     }
+
+    /// Says that the current call publishes the message. A client's own thread may send the
+    /// request.
+    void note_publish(MessageId message, sim::OperationKind request);
 
     // A row changes at the COMMIT, but the reader needs the line of the statement that wrote it.
 
@@ -43,6 +48,7 @@ private:
     // The addresses are only looked up, so their order decides nothing.
     std::map<const sim::Process*, Position> positions_;
     std::map<sim::StepNumber, Position> callers_;
+    std::map<std::tuple<sim::NodeId, MessageId, sim::OperationKind>, Position> publishers_;
 };
 
 }  // namespace redeliver::script
