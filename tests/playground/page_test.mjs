@@ -405,7 +405,7 @@ const tests = {
             "    }",
             "});",
             'schema("CREATE TABLE t (id text PRIMARY KEY)");',
-            'promise.each("All is well", () => {});',
+            'promise.each("All is well", () => false);',
         ];
         const tab = await open(page);
         const file = resolve(downloads, "My $(Design).js");
