@@ -113,7 +113,9 @@ def copyright_files(inputs: set[Path], build: Path, sysroot: Path | None) -> dic
     root_of: dict[Path, Path] = {}
     for file in inputs:
         if sysroot and file.is_relative_to(sysroot):
-            root_of[Path(re.sub(r"/\w+-linux-gnu/", multiarch, f"/{file.relative_to(sysroot)}"))] = sysroot
+            twin = Path(re.sub(r"/\w+-linux-gnu/", multiarch, f"/{file.relative_to(sysroot)}"))
+            # The kernel's headers differ by processor, but one package owns their folder.
+            root_of[twin.parent if twin.parent.name == "asm" else twin] = sysroot
         elif not file.is_relative_to(SOURCE) and not file.is_relative_to(build):
             root_of[file] = Path("/")
     owners = packages_of(root_of)
