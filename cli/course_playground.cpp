@@ -69,7 +69,7 @@ Json stories_json(const reports::Course& course) {
             entry.add("file", starter.file);
             entry.add("settings", Json::list());
         }
-        tasks.add(std::move(entry));
+        tasks.add(entry);
     }
     return {{"lessons", lessons}, {"exercises", tasks}};
 }
