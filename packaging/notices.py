@@ -61,17 +61,17 @@ def inputs_of(build: Path) -> set[Path]:
 
 
 def packages_of(files: Iterable[Path]) -> dict[Path, str]:
-    """The installed package that owns each file, for those that have one."""
+    """The installed package that owns each file, for those that have exactly one."""
     wanted = set(files)
-    owners = {}
+    owners: dict[Path, set[str]] = {}
     # One query for all files takes a second. `dpkg-query --search` reads its whole database for each file.
     for line in output_of("dpkg-query", "--show", "--showformat=${Package}\n${db-fsys:Files}").splitlines():
         if not line.startswith(" "):
             package = line
         # dpkg lists some files under /lib, which is a link to /usr/lib.
         elif (file := Path(re.sub(r"^ (/usr)?", "/usr", line))) in wanted:
-            owners[file] = package
-    return owners
+            owners.setdefault(file, set()).add(package)
+    return {file: names.pop() for file, names in owners.items() if len(names) == 1}
 
 
 def gcc_folder(inputs: set[Path]) -> Path | None:
@@ -114,8 +114,8 @@ def copyright_files(inputs: set[Path], build: Path, sysroot: Path | None) -> dic
     for file in inputs:
         if sysroot and file.is_relative_to(sysroot):
             twin = Path(re.sub(r"/\w+-linux-gnu/", multiarch, f"/{file.relative_to(sysroot)}"))
-            # The kernel's headers differ by processor, but one package owns their folder.
-            root_of[twin.parent if twin.parent.name == "asm" else twin] = sysroot
+            # A header that only the other processor has belongs to the one owner of its folder.
+            root_of[twin if twin.exists() else twin.parent] = sysroot
         elif not file.is_relative_to(SOURCE) and not file.is_relative_to(build):
             root_of[file] = Path("/")
     owners = packages_of(root_of)
