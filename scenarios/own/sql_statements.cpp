@@ -245,7 +245,10 @@ private:
              words.next().kind != SqlWords::Kind::end && (depth > 0 || !words.is_next("from"));
              words.take())
             depth += words.is_next("(") ? 1 : words.is_next(")") ? -1 : 0;
-        words.expect("from");
+        if (!words.skip("from"))
+            words.refuse(selected.next(),
+                         "a SELECT from a table; the model has no advisory locks or other such "
+                         "functions, so lock a row with FOR UPDATE");
         ParsedSelect parsed{{{.table = read_table()}}};
         std::swap(selected, words);
         context.has_aggregates = true;

@@ -59,6 +59,35 @@ TEST_F(Scripts, ALoopThatWritesForEverLetsTheTrialEnd) {
     EXPECT_EQ(ran.exit_code, 0) << ran.out;
 }
 
+TEST_F(Scripts, TheFirstRowsAreWrittenAtTheStartOfTheTrial) {
+    EXPECT_EQ(
+        logged_by(R"js(const {rows: [row]} = await db.query("SELECT * FROM t");
+        await log([row.made.toISOString(), row.ends - row.made].join());)js",
+                  R"js(schema(`CREATE TABLE t (made timestamptz DEFAULT now(), ends timestamptz);
+        INSERT INTO t (ends) VALUES (now() + interval '1 s')`);)js"),
+        "2026-01-01T00:00:00.000Z,1000");
+}
+
+TEST_F(Scripts, APollerThatSeesAMessageAgainIsNoRetryLoop) {
+    write("s.js", R"js(workload({runs: 1}); schema("CREATE TABLE seen (id text PRIMARY KEY)");
+        onRequest((m) => redis.sadd("events", m.id));
+        loop("poller", {pause: "5s"}, async () => {
+            for (const id of await redis.smembers("events"))
+                await db.query("INSERT INTO seen VALUES ($1) ON CONFLICT DO NOTHING", [id]);
+        });
+        promise.exactlyOnce("seen");)js");
+    const Finished ran = command("explore s.js --only crash");
+    EXPECT_EQ(ran.exit_code, 0);
+    EXPECT_THAT(on_one_line(ran.out), testing::Not(HasSubstr("retried")));
+}
+
+TEST_F(Scripts, ANoteInEveryRoundLetsTheTrialEnd) {
+    const Finished ran = replay(R"js(onRequest((m) => redis.set("last", m.id));
+        loop("job", {pause: "5s"}, async () => { const id = await redis.get("last"); if (id) note(id, "ran"); });
+        promise.always("few", ({notes}) => notes.length > 1000 && "goes on");)js");
+    EXPECT_EQ(ran.exit_code, 0) << ran.err;
+}
+
 TEST_F(Scripts, DatesAreInUtc) {
     EXPECT_EQ(logged_by("await log([new Date(0).getHours(), new Date().getTimezoneOffset(), "
                         "Date.now() === now()].join());"),
@@ -95,6 +124,7 @@ TEST_F(Scripts, EachMistakeGetsOneLineWithItsPlace) {
         {handler("await redis.lmove('a', 'b');"), "the Redis command lmove"},
         {handler("await db.query('SELECT a FROM t GROUP BY a');"), "found 'group'"},
         {handler("await db.query(`SELECT a FROM t WHERE a NOT LIKE 'x'`);"), "found 'like'"},
+        {handler("await db.query('SELECT pg_advisory_xact_lock(1)');"), "no advisory locks"},
         {handler("while (true) try {String(1)} catch {}"), "endless loop"},
         {handler("const f = () => f() + 1; try {f()} catch {}"), "endless recursion"},
         {handler("for (const all = []; ; ) all.push('x'.repeat(9999) + all.length);"),

@@ -27,7 +27,11 @@ DatabaseService::~DatabaseService() = default;
 database::SqlState DatabaseService::load(const database::Statement& statement) {
     constexpr sim::WallTime long_ago = sim::wall_start - std::chrono::days{365};
     database::Result answer;
+    database::Result other;
+    // now() is the time of BEGIN, which must be the start of the trial.
+    server_.submit(admin_session, database::Begin{}, sim::wall_start, other, out_);
     server_.submit(admin_session, statement, long_ago, answer, out_);
+    server_.submit(admin_session, database::Commit{}, long_ago, other, out_);
     server_.disconnect(admin_session, long_ago, out_);
     out_.clear();
     return answer.state;

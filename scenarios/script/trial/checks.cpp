@@ -244,6 +244,7 @@ void Checks::note_answer(MessageId message, bool is_accepted) {
 
 void Checks::note_change(const std::string& part, const own::Moment& moment) {
     changed_.insert(part);
+    ++change_count_;
     has_message_ = moment.subject != MessageId::none;
     if (changes_) script_.system_context().promises().on_event(*changes_, moment, 1, nullptr);
     // An explanation finds a table's writes by itself.

@@ -27,6 +27,9 @@ public:
     std::string fields_of(MessageId message);
     std::string settings_read();
 
+    /// How often the state has changed.
+    std::uint64_t changes() const { return change_count_; }
+
     // Each of these is called after the step that made the change.
     void note_answer(MessageId message, bool is_accepted);
     void note_sent(MessageId message) { sent_.push_back(message); }
@@ -60,6 +63,7 @@ private:
     std::vector<MessageId> sent_;
     /// Whether the newest change of the state belongs to a message.
     bool has_message_ = false;
+    std::uint64_t change_count_ = 0;
     std::vector<std::pair<MessageId, std::string>> notes_;
     /// The parts of the state that the handlers have changed.
     std::set<std::string> changed_;

@@ -68,8 +68,14 @@ Answer Services::serve(std::size_t index, const pipeline::Request& request) {
     Exchange& exchange = exchanges_[request.child];
     sim::World& world = script_.world();
     const auto remark = [&](const auto& text) {
-        if (model::Recording* const recording = script_.system_context().annotated())
-            recording->remarks[world.recorder().last()].text = text();
+        if (model::Recording* const recording = script_.system_context().annotated()) {
+            model::Recording::Remark& own = recording->remarks[world.recorder().last()];
+            own.text = text();
+            if (request.message == MessageId::none)
+                own.sentence = service.name + (exchange.reply.starts_with('!')
+                                                   ? " answers a call with an error"
+                                                   : " carries out a call");
+        }
     };
     const auto served = running.load.admit(sim::Process::current()->node());
     if (served) System::sleep_for(served->takes);

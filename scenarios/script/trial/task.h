@@ -52,6 +52,8 @@ struct Context {
 struct Task {
     Call call;
     Context context;
+    /// The message that a loop has named in the call's arguments.
+    MessageId named = MessageId::none;
 };
 
 /// The messages to which a request belongs.

@@ -16,6 +16,14 @@ namespace {
 constexpr Duration shortest_wait = std::chrono::milliseconds{1};
 /// Limits Run::polls, for a script that formats values into its SQL.
 constexpr std::size_t most_polls = 100;
+constexpr std::uint32_t most_idle_calls = 3;
+
+/// Whether the call may have had an effect that no promise has been told of yet.
+bool may_have_changed(Verb verb, const Reply& reply) {
+    if (const auto* const result = std::get_if<SqlResult>(&reply))
+        return result->command != "SELECT" && result->answer.affected > 0;
+    return verb == Verb::publish || verb == Verb::http || std::holds_alternative<Failure>(reply);
+}
 
 }  // namespace
 
@@ -64,7 +72,14 @@ void Worker::start_threads(std::vector<Task> tasks) {
 std::vector<Task> Worker::complete(Task task) {
     script.lines.enter(task.call.site);
     const sim::Instant began = script.world().now();
+    const std::uint64_t changes = script.checks.changes();
     const Reply reply = perform(task);
+    if (task.named != MessageId::none) {
+        std::uint32_t& idle = idle_calls_[{task.call.site, task.named}];
+        idle = script.checks.changes() != changes || may_have_changed(task.call.verb, reply)
+                   ? 0
+                   : idle + 1;
+    }
     // A server that is down refuses at once, and a script may try again without a pause.
     if (std::holds_alternative<Failure>(reply) && script.world().now() == began)
         System::sleep_for(shortest_wait);
@@ -136,7 +151,8 @@ MessageId Worker::message_named_by(const Call& call, const Context& context) con
         return context.about;
     script.design.program->refuse(
         call,
-        fmt::format(R"(found {}, which names no message; pass the id of one, such as "message-1")",
+        fmt::format("found {}, which is no message that has been sent; pass the id of one, or "
+                    "record the effect in a table or a service",
                     call.arguments.front() ? '"' + scenarios::printable(call.text(0), 60) + '"'
                                            : "undefined"));
 }
@@ -164,7 +180,10 @@ Whose Worker::whose(Task& task, std::size_t first, std::uint64_t kind) {
     // A poll that keeps naming a message must not keep the trial going for ever.
     if (context.about == MessageId::none || context.is_stale)
         script.system_context().retry_loops().count_delivery(named, script.world().now());
-    return {named, named};
+    // A loop that keeps meeting a message, and changes nothing for it, is only polling.
+    task.named = named;
+    return {idle_calls_[{task.call.site, named}] < most_idle_calls ? named : MessageId::none,
+            named};
 }
 
 void Worker::note_effect(const Task& task, const std::string& effect, MessageId owner) const {
@@ -212,6 +231,10 @@ Reply Worker::answer(const Call& call) {
         const Task& note =
             notes_.emplace_back(call, Context{context.run, message_named_by(call, context)});
         note_effect(note, call.text(1), note.context.about);
+        // A note in every round must not keep the trial going for ever.
+        if (context.run->message == MessageId::none && context.about == MessageId::none)
+            script.system_context().retry_loops().count_delivery(note.context.about,
+                                                                 script.world().now());
         return {};
     }
     case Verb::cancel:

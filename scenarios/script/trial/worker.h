@@ -77,6 +77,8 @@ private:
     QueueCalls queues_{*this};
     /// The runs whose function has not ended, or whose message can still be acknowledged.
     std::map<std::uint64_t, std::shared_ptr<Run>> runs_;
+    /// How often in a row each call of a loop has named a message without changing anything.
+    std::map<std::pair<SiteIndex, MessageId>, std::uint32_t> idle_calls_;
     /// The timers that are waiting or about to. A cancelled one is removed.
     std::map<std::string, std::shared_ptr<own::WaitingLine>> timers_;
 
