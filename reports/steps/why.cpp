@@ -10,6 +10,7 @@
 #include "model/subjects.h"
 #include "reports/steps/describe.h"
 #include "reports/steps/involved_messages.h"
+#include "reports/steps/script_reads.h"
 #include "reports/steps/step_causes.h"
 #include "reports/steps/step_sentences.h"
 #include "reports/steps/writes_read.h"
@@ -66,6 +67,7 @@ public:
         add_decisions();
         add_steps_of_no_message();
         add_other_losses();
+        add_reads_of_script();
         add_dependencies();
         drop_echoes();
         add_windows();
@@ -163,6 +165,12 @@ private:
             ancestry_.merge(ancestry(recording_, {.step = number}));
             messages_.add(recording_, recording_.owner_of(*recording_.find(number)));
         }
+    }
+
+    void add_reads_of_script() {
+        chosen_.merge(reads_before(recording_, required_));
+        if (is_owed_)
+            for (const StepNumber number : last_polls(recording_)) require(number);
     }
 
     /// The node that has taken the step, or has sent the request that a server executes in it.

@@ -209,6 +209,36 @@ TEST_F(Scripts, AKafkaRecordHasTheLineOfItsPublish) {
     EXPECT_THAT(lines, testing::ElementsAre(3));
 }
 
+TEST_F(Scripts, AnExplanationShowsTheReadBeforeAWrite) {
+    write(
+        "s.js",
+        R"js(schema(`CREATE TABLE due (id text); CREATE TABLE runs (id text); INSERT INTO due VALUES ('a')`);
+        loop("cron", {count: 2}, async () => {
+            for (const {id} of (await db.query(`SELECT id FROM due`)).rows) {
+                await db.query(`INSERT INTO runs VALUES ($1)`, [id]);
+                await db.query(`DELETE FROM due`);
+            }
+        });
+        promise.always("once", ({runs}) => runs.length > 1 && "runs twice");)js");
+    EXPECT_THAT(on_one_line(command("explore s.js --no-hints").out),
+                HasSubstr("finds (id=a) [line 3]"));
+}
+
+TEST_F(Scripts, AnExplanationShowsTheCursorThatSkipsAMessage) {
+    write("s.js", R"js(workload({runs: 1});
+        schema(`CREATE TABLE done (id text); CREATE TABLE place (at integer); INSERT INTO place VALUES (0)`);
+        onRequest((m) => redis.set("job", m.id));
+        loop("poller", async () => {
+            if ((await db.query(`SELECT at FROM place`)).rows[0].at > 0) return;
+            await db.query(`UPDATE place SET at = 1`);
+            const id = await redis.get("job");
+            if (id) await db.query(`INSERT INTO done VALUES ($1)`, [id]);
+        });
+        promise.noneLost("done");)js");
+    EXPECT_THAT(on_one_line(command("explore s.js --no-hints").out),
+                AllOf(HasSubstr("(at=1) [line 6]"), HasSubstr("finds (at=1) [line 5]")));
+}
+
 TEST_F(Scripts, ACaseContainsItsScript) {
     ASSERT_EQ(command("init script s.js").exit_code, 0);
     EXPECT_EQ(command("run s.js").exit_code, 0);

@@ -1,0 +1,67 @@
+#include "reports/steps/script_reads.h"
+
+#include <map>
+#include <string>
+#include <utility>
+
+#include "reports/steps/script_lines.h"
+#include "sim/happenings.h"
+
+namespace redeliver::reports {
+
+namespace {
+
+using model::Recording;
+using Access = Recording::Remark::Access;
+
+bool is_read(const Recording& recording, const sim::Step& step) {
+    const auto remark = recording.remarks.find(step.number);
+    return step.as<sim::Arrived>() != nullptr && remark != recording.remarks.end() &&
+           !remark->second.sentence.empty() && remark->second.access != Access::uncommitted_write;
+}
+
+}  // namespace
+
+std::set<sim::StepNumber> reads_before(const Recording& recording,
+                                       const std::set<sim::StepNumber>& steps) {
+    std::set<sim::StepNumber> reads;
+    if (recording.script == nullptr) return reads;
+    for (const sim::StepNumber number : steps) {
+        const auto write = recording.remarks.find(number);
+        if (write == recording.remarks.end() || write->second.place.empty()) continue;
+        sim::NodeId writer = sim::NodeId::none;
+        // The steps of a handler's calls have lines, so this ends where the handler began.
+        for (const sim::Step* step = recording.find(number);
+             step != nullptr && script_line_of(recording, step->number) != 0;
+             step = recording.find(step->cause)) {
+            if (writer == sim::NodeId::none && step->as<sim::Sent>() != nullptr)
+                writer = step->actor;
+            if (step->actor != writer || !is_read(recording, *step)) continue;
+            reads.insert(step->number);
+            break;
+        }
+    }
+    return reads;
+}
+
+std::set<sim::StepNumber> last_polls(const Recording& recording) {
+    if (recording.script == nullptr) return {};
+    std::map<std::string, sim::StepNumber> writes;
+    // By line. Only the first poll after the table's last write says something new.
+    std::map<std::uint32_t, std::pair<sim::StepNumber, sim::StepNumber>> polls;
+    for (const auto& [number, remark] : recording.remarks) {
+        if (remark.table.empty() || recording.find(number) == nullptr) continue;
+        if (remark.access == Access::committed_write || remark.access == Access::removal) {
+            writes[remark.table] = number;
+        } else if (remark.access == Access::poll && writes.contains(remark.table)) {
+            auto& [write, poll] = polls[script_line_of(recording, number)];
+            if (write != writes[remark.table]) poll = number;
+            write = writes[remark.table];
+        }
+    }
+    std::set<sim::StepNumber> steps;
+    for (const auto& [line, both] : polls) steps.insert({both.first, both.second});
+    return steps;
+}
+
+}  // namespace redeliver::reports
