@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <ranges>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "explore/trial/trial.h"
 #include "scenarios/story/system_kind.h"
@@ -15,20 +17,35 @@ namespace {
 
 constexpr std::size_t most_wakings = 12;
 
-/// When the calls of other processes on the message begin, counted from the start of the pause.
-std::set<Duration> calls_during(const Recording& paused, const Recording::Execution& held,
-                                Duration length) {
+/// The lengths of the pause that end it just before a call of another process. That process may
+/// have taken over the message, or only its lock, for another message.
+std::set<Duration> wakings_in(const Recording& paused, const Recording::Execution& held,
+                              Duration length) {
+    using namespace std::chrono_literals;
+    constexpr Duration head_start = 500ms;
     const auto time_of = [&](const Recording::Execution& each) {
         const sim::Step* const last = paused.find(each.next_step - 1);
         const sim::Step* const next = paused.find(each.next_step);
         return (next == nullptr ? last : next)->at;
     };
-    std::set<Duration> times;
-    for (const Recording::Execution& each : paused.executions)
-        if (each.message == held.message && each.node != held.node &&
-            each.next_step > held.next_step && time_of(each) - time_of(held) < length)
-            times.insert(time_of(each) - time_of(held));
-    return times;
+    std::set<Duration> wakings;
+    std::map<sim::Subject, Duration> last_calls;
+    // Another message may wait for the lock in a loop, so only the last time of each call counts.
+    std::map<std::pair<sim::Subject, std::string>, Duration> of_others;
+    for (const Recording::Execution& each : paused.executions) {
+        if (each.node == held.node || each.next_step <= held.next_step) continue;
+        const Duration time = time_of(each) - time_of(held);
+        if (time >= length) continue;
+        const Duration last = std::exchange(last_calls[each.message], time);
+        const Duration waking = std::max((last + time) / 2, time - head_start);
+        if (each.message != held.message)
+            of_others[{each.message, each.operation}] = waking;
+        else if (wakings.size() < most_wakings)
+            wakings.insert(waking);
+    }
+    wakings.insert_range(of_others | std::views::values | std::views::take(2 * most_wakings));
+    wakings.erase(Duration{});
+    return wakings;
 }
 
 }  // namespace
@@ -57,14 +74,8 @@ std::vector<Attempt> takeovers_of(const Scenario& scenario, const std::vector<Me
         const TrialResult paused =
             runner.run(scenario, pausing(length).plan, seed, Level::everything);
         // Until the process wakes up, a shorter pause gives the same trial. So these times hold.
-        Duration last{};
-        for (const Duration time :
-             calls_during(*paused.recording, held, length) | std::views::take(most_wakings)) {
-            constexpr Duration head_start = 500ms;
-            const Duration waking = std::max((last + time) / 2, time - head_start);
+        for (const Duration waking : wakings_in(*paused.recording, held, length))
             attempts.push_back(pausing(waking));
-            last = time;
-        }
     }
     return attempts;
 }

@@ -7,10 +7,10 @@
 
 namespace redeliver::scenarios {
 
-/// Builds trials in which two processes of a script handle one message at once. One pauses before a
-/// call until its lease or its delivery has expired, and wakes up between two calls of the process
-/// that took over. A pause of a fixed length would nearly always miss that moment. `recording`
-/// comes from a trial with these messages and this seed, and without faults.
+/// Builds trials in which two processes of a script hold one message or one lock at once. One
+/// pauses before a call until its lease or its delivery has expired, and wakes up between two calls
+/// of the process that took over. A pause of a fixed length would nearly always miss that moment.
+/// `recording` comes from a trial with these messages and this seed, and without faults.
 std::vector<Attempt> takeovers_of(const Scenario& scenario, const std::vector<Message>& messages,
                                   const Recording& recording, std::uint64_t seed);
 

@@ -131,6 +131,26 @@ TEST_F(ScriptSearch, SerialIdsCommitOutOfOrderWithoutATransaction) {
     EXPECT_THAT(broken_by("s.js --only latency"), ElementsAre("sent_none_lost"));
 }
 
+TEST_F(ScriptSearch, APausedHolderWakesUpWhileAnotherMessageHasItsLock) {
+    write(
+        "s.js",
+        R"js(settings({ttl: "5s"}); database({replication: "synchronous"}); workload({runs: 2, sessions: 1});
+        schema(`CREATE TABLE locks (owner text, until bigint); INSERT INTO locks VALUES ('', 0); CREATE TABLE done (id text PRIMARY KEY)`);
+        onRequest({count: 2}, async (m) => {
+            if ((await db.query(`SELECT id FROM done WHERE id = $1`, [m.id])).rowCount) return;
+            const token = uuid(), claim = `UPDATE locks SET owner = $1, until = $2 WHERE until < $3`;
+            let since;
+            while (!(await db.query(claim, [token, (since = now()) + cfg.ttl, since])).rowCount) await sleep(500);
+            await work(m.id, "1s");
+            await db.query(`INSERT INTO done VALUES ($1) ON CONFLICT DO NOTHING`, [m.id]);
+            const {rows: [{owner}]} = await db.query(`SELECT owner FROM locks`);
+            note(m.id, owner !== token && now() - since < 3000 ? "robbed" : "ok");
+            if (owner === token) await db.query(`UPDATE locks SET owner = '', until = 0`);
+        });
+        promise.always("kept", ({notes}) => notes.some(({what}) => what === "robbed") && "is robbed");)js");
+    EXPECT_THAT(broken_by("s.js --only long_pause"), ElementsAre("kept"));
+}
+
 // The second worker finishes within milliseconds, so a pause of a fixed length ends too late.
 TEST_F(ScriptSearch, APausedWorkerWakesUpWhileAnotherHasItsMessage) {
     write("s.js", R"js(broker("sqs"); queues({q: {}}); workload({runs: 1});
