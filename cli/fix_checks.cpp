@@ -93,11 +93,12 @@ FixCheck check_of(const Variation& fix, const std::string& promise, const Select
             check.command += " --set " + reports::shell_word(setting);
     }
     // Run the check only for a proven fix. Other suggestions already say why they fall short.
-    if (fix.is_fix()) options.command.run(repaired, check);
+    if (fix.is_fix()) options.command.run(repaired, promise, check);
     return check;
 }
 
-void run_exploration(const ExploreOptions& options, const Selected& story, FixCheck& check) {
+void run_exploration(const ExploreOptions& options, const Selected& story,
+                     const std::string& promise, FixCheck& check) {
     const auto strategy = make_strategy(options, story);
     const scenarios::Exploration result = scenarios::explore(
         story.scenario, *strategy,
@@ -118,6 +119,9 @@ void run_exploration(const ExploreOptions& options, const Selected& story, FixCh
             (problem.outcome == scenarios::Conclusion::wrong &&
              expected_of(story.scenario, problem.promise) == scenarios::Expected::holds))
             check.remains.push_back(problem.sentence);
+    check.breaks_same_promise = std::ranges::any_of(result.promises, [&](const auto& each) {
+        return each.name == promise && each.violated > 0;
+    });
     // Name the faults that still cause a violation. Otherwise the user would think that the fix had
     // failed.
     if (const std::string kinds = reports::breaking_kinds(result);
@@ -130,8 +134,9 @@ void run_exploration(const ExploreOptions& options, const Selected& story, FixCh
 CheckCommand explore_check(ExploreOptions options) {
     std::string words = search_options(options);
     return {"explore", std::move(words),
-            [options = std::move(options)](const Selected& story, FixCheck& check) {
-                run_exploration(options, story, check);
+            [options = std::move(options)](const Selected& story, const std::string& promise,
+                                           FixCheck& check) {
+                run_exploration(options, story, promise, check);
             }};
 }
 
@@ -139,7 +144,7 @@ CheckCommand run_check(std::optional<std::uint64_t> seeds, std::uint64_t first_s
                        std::uint32_t jobs) {
     std::string words = seeds ? fmt::format(" --seeds {}", *seeds) : "";
     if (first_seed != 1) words += fmt::format(" --from {}", first_seed);
-    const auto run_seeds = [=](const Selected& story, FixCheck& check) {
+    const auto run_seeds = [=](const Selected& story, const std::string& promise, FixCheck& check) {
         const std::uint64_t wanted = story.seed ? 1 : seeds.value_or(story.scenario.seeds);
         const scenarios::StoryResult result =
             run_story(story.scenario, {.first_seed = story.seed.value_or(first_seed),
@@ -149,6 +154,8 @@ CheckCommand run_check(std::optional<std::uint64_t> seeds, std::uint64_t first_s
         if (result.seeds < wanted) check.stopped_after = result.seeds;
         for (const scenarios::SurpriseReport& surprise : result.surprises) {
             if (story.seed && takes_many_trials(surprise)) continue;
+            check.breaks_same_promise |=
+                surprise.what == scenarios::Surprise::promise_broken && surprise.name == promise;
             if (surprise.seed || !check.stopped_after)
                 check.remains.push_back(reports::sentence(surprise, result, nullptr));
         }

@@ -20,8 +20,10 @@ namespace redeliver::cli {
 struct CheckCommand {
     std::string name;          ///< Such as `explore`.
     std::string options = {};  ///< Such as ` --only crash`, with the leading space.
-    /// Runs the command with a trial limit, and sets `check.remains` and `check.stopped_after`.
-    std::function<void(const Selected& story, scenarios::FixCheck& check)> run;
+    /// Runs the command with a trial limit, and fills in what `check` says about its result.
+    std::function<void(const Selected& story, const std::string& promise,
+                       scenarios::FixCheck& check)>
+        run;
 };
 
 /// Checks a fix by running `explore` with these options.

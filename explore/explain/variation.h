@@ -60,6 +60,8 @@ struct FixCheck {
     std::optional<std::string> file = {};  ///< The repaired story, if it was saved.
     /// Why the command will not exit with 0, one sentence each.
     std::vector<std::string> remains = {};
+    /// The command will report the very promise that the change was meant to repair.
+    bool breaks_same_promise = false;
     /// How many trials were run, if a limit stopped the check before its end.
     std::optional<std::uint64_t> stopped_after = {};
 };
@@ -124,6 +126,8 @@ struct Variation {
         return proof.is_finished && !proof.still_broken_by && proof.newly_broken.empty() &&
                !proof.broken_with_workers && !only_retries_longer && harm.empty();
     }
+    /// The check may try kinds of fault that the proof has left out, so it has the last word.
+    bool passes() const { return is_fix() && !(check && check->breaks_same_promise); }
 };
 
 }  // namespace redeliver::scenarios

@@ -161,7 +161,7 @@ std::string value_text(const Variation& variation) {
 
 std::string fix_lines(const ExplainedCase& explained, const Variation& fix, const Look& look) {
     const std::string label(fix_label(fix));
-    const Tone tone = fix.is_fix() ? Tone::good : Tone::uncertain;
+    const Tone tone = fix.passes() ? Tone::good : Tone::uncertain;
     const std::string options = set_options(fix);
     std::string text;
     if (!fix.says.empty())

@@ -32,7 +32,7 @@ std::string labelled_at(std::string_view label, Tone tone, std::size_t margin,
 }  // namespace
 
 std::string_view fix_label(const scenarios::Variation& change) {
-    if (change.is_fix()) return "passes";
+    if (change.passes()) return "passes";
     return change.proof.is_finished ? "helps" : "unproven";
 }
 
