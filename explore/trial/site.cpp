@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "explore/trial/repeated_rounds.h"
 #include "model/actor_steps.h"
 #include "sim/ensure.h"
 #include "sim/happenings.h"
@@ -174,6 +175,7 @@ std::vector<Site> sites_of(const Recording& recording) {
         sites.push_back(site);
     }
     add_handler_steps(recording, sites);
+    if (recording.script != nullptr) fold_repeated_rounds(recording, sites);
     return sites;
 }
 

@@ -135,8 +135,9 @@ std::vector<Fact> scope_facts(const Explored& explored) {
     if (scope.end == Scope::End::none) return {{"tried", counted(result.tried, "trial")}};
     std::vector<Fact> facts = {
         {"steps",
-         fmt::format("{} without a fault, of which {} are repeated idle polls that were skipped",
-                     counted(scope.operations, "operation"), grouped(scope.folded_polls)),
+         fmt::format("{} without a fault, of which {} are repeated {} that were skipped",
+                     counted(scope.operations, "operation"), grouped(scope.folded_polls),
+                     is_script(explored) ? "polls and rounds" : "idle polls"),
          true},
         {"faults", singles_sentence(explored)}};
     if (!scope.challenge.empty())
