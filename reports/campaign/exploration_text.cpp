@@ -47,7 +47,7 @@ std::optional<std::string> own_promises_sentence(const Explored& explored) {
     for (const scenarios::ExploredPromise& promise : explored.result.promises) {
         if (promise.expected != scenarios::Expected::holds) continue;
         if (system_of(explored.story).is_implied(promise.name))
-            has_implied_broken |= promise.violated > 0;
+            has_implied_broken |= promise.violated > 0 && promise.name != "nobody_throws";
         else if (promise.violated > 0 || promise.tested == 0)
             return {};
         else

@@ -47,20 +47,29 @@ std::set<sim::StepNumber> reads_before(const Recording& recording,
 std::set<sim::StepNumber> last_polls(const Recording& recording) {
     if (recording.script == nullptr) return {};
     std::map<std::string, sim::StepNumber> writes;
+    std::map<std::uint32_t, std::vector<sim::StepNumber>> calls;
     // By line. Only the first poll after the table's last write says something new.
     std::map<std::uint32_t, std::pair<sim::StepNumber, sim::StepNumber>> polls;
     for (const auto& [number, remark] : recording.remarks) {
-        if (remark.table.empty() || recording.find(number) == nullptr) continue;
-        if (remark.access == Access::committed_write || remark.access == Access::removal) {
+        if (recording.find(number) == nullptr) continue;
+        if (remark.access == Access::committed_write || remark.access == Access::removal)
             writes[remark.table] = number;
-        } else if (remark.access == Access::poll && writes.contains(remark.table)) {
-            auto& [write, poll] = polls[script_line_of(recording, number)];
-            if (write != writes[remark.table]) poll = number;
-            write = writes[remark.table];
-        }
+        if (remark.access != Access::poll) continue;
+        calls[script_line_of(recording, number)].push_back(number);
+        // A poll of Redis has no table, and depends on the last write to its key.
+        const sim::StepNumber seen = remark.table.empty()            ? remark.depends_on
+                                     : writes.contains(remark.table) ? writes[remark.table]
+                                                                     : sim::no_step;
+        if (seen == sim::no_step) continue;
+        auto& [write, poll] = polls[script_line_of(recording, number)];
+        if (std::exchange(write, seen) != seen) poll = number;
     }
     std::set<sim::StepNumber> steps;
     for (const auto& [line, both] : polls) steps.insert({both.first, both.second});
+    // A loop makes such a rare call to set itself up, as when it creates its consumer group.
+    constexpr std::size_t rare = 2;
+    for (const auto& [line, numbers] : calls)
+        if (numbers.size() <= rare) steps.insert(numbers.back());
     return steps;
 }
 

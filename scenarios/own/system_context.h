@@ -155,6 +155,7 @@ public:
     Duration longest_own_work() const { return longest_own_work_; }
     ArrivalFeed& arrivals() { return arrivals_; }
     RetryLoops& retry_loops() { return retry_loops_; }
+    model::Meaning meaning_of(const sim::Step& step) const { return kinds_.meaning(step.kind); }
     Refusal refusal(std::string_view setting, std::string_view why) const;
     void wait_for(Duration time);
     void delays_work_by(Duration time);

@@ -130,8 +130,8 @@ void remark_on_read(Script& script, const Call& call, MessageId subject, sim::St
     // The model's own words take the key of any SET NX to be a mark that a message is done.
     if (operation_of(commands.front()) == "SET NX") {
         remark.finding = shown(reply);
-        remark.sentence =
-            fmt::format("{} gets the reply {}", sim::Process::current()->name(), remark.finding);
+        remark.sentence = fmt::format("{} gets the reply {} to {}", sim::Process::current()->name(),
+                                      remark.finding, text_of(commands.front()));
     }
     if (std::ranges::any_of(script.key_writes, is_own_write)) return;
     remark.sentence = fmt::format("{} runs {}, and gets {}", sim::Process::current()->name(),
@@ -248,9 +248,10 @@ Reply RedisCalls::wait_for_reply(const Call& call, const Request& request) {
     if (!outcome.arrived()) return failure_of(outcome.fate(), "Redis after 20 retries");
     std::string bytes =
         request.command ? resp_of(outcome.value()) : std::get<redis::Text>(outcome.value()).value;
-    if (request.command)
-        note_entries(script, request.stream, outcome.value());
-    else if (script.system_context().annotated() != nullptr)
+    if (request.command) note_entries(script, request.stream, outcome.value());
+    // The model describes the commands of streams, but only for the messages that they touch.
+    if (script.system_context().annotated() != nullptr &&
+        (!request.command || commands_in(call).front().front() == "xgroup"))
         remark_on_read(script, call, request.subject, sent, bytes);
     if (bytes.starts_with('-')) return Failure{.message = bytes.substr(1, bytes.size() - 3)};
     return RespBytes{std::move(bytes)};

@@ -13,7 +13,8 @@ void ScriptLines::note(SiteIndex site) {
 
 void ScriptLines::note_publish(MessageId message, sim::OperationKind request) {
     if (context_.annotated() == nullptr) return;
-    const Position& own = positions_[sim::Process::current()];
+    Position& own = positions_[sim::Process::current()];
+    own.is_publishing = true;
     publishers_[{own.node, message, request}] = own;
 }
 
@@ -65,6 +66,8 @@ void ScriptLines::observe(const sim::Step& step) {
     if (caller == callers_.end()) return;
     // A publish may lead to a delivery, which is no part of the publisher's line.
     if (recording.role(step.actor) == model::Role::actor && step.actor != caller->second.node)
+        return;
+    if (context_.meaning_of(step) == model::Meaning::delivered && caller->second.is_publishing)
         return;
     if (cause->subject == step.subject || cause->as<sim::Sent>() != nullptr ||
         cause->as<sim::FaultFired>() != nullptr)

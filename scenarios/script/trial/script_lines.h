@@ -41,6 +41,7 @@ private:
         std::uint32_t incarnation = 0;
         std::uint32_t line = 0;
         Writers committed = {};
+        bool is_publishing = false;
     };
 
     const Program& program_;
