@@ -169,5 +169,57 @@ TEST_F(ScriptSearch, APausedWorkerWakesUpWhileAnotherHasItsMessage) {
                 HasSubstr("trials of races"));
 }
 
+TEST_F(ScriptSearch, ALoopThatNeverStopsCallingGetsFaultsInFewRounds) {
+    write("s.js", R"js(database({replication: "synchronous"}); workload({runs: 1});
+        schema(`CREATE TABLE jobs (id text PRIMARY KEY)`);
+        service("status", {}, () => ({}));
+        onRequest(async (m) => void (await db.query(`INSERT INTO jobs VALUES ($1)`, [m.id])));
+        loop("poller", async () => {
+            for (const {id} of (await db.query(`SELECT id FROM jobs`)).rows) await http("status", {id});
+        });
+        promise.noneLost("status");)js");
+    const auto scope =
+        nlohmann::json::parse(command("explore s.js --only crash --json").out)["scope"];
+    EXPECT_GT(scope.at("operations"), 400);
+    EXPECT_LT(scope.at("singles"), 200);
+}
+
+TEST_F(ScriptSearch, APublishWithoutAKeyKeepsNoOrder) {
+    for (const std::string broker : {"kafka", "rocketmq"}) {
+        write("s.js", "broker('" + broker + R"js('); queues({q: {partitions: 3, ordered: true}});
+            settings({keys: false}); workload({runs: 3, sessions: 1});
+            onRequest((m) => publish("q", m, cfg.keys ? {key: m.key} : {}));
+            const seen = (m) => redis.set(m.id, 1, "NX");
+            consume("q", {count: 2}, async (m) => { if (await seen(m)) note(m.id, "seen"); await m.ack(); });
+            promise.inOrder("seen");)js");
+        EXPECT_THAT(broken_by("s.js --only long_pause"), ElementsAre("seen_in_order")) << broker;
+        EXPECT_THAT(broken_by("s.js --only crash --set keys=true"), IsEmpty()) << broker;
+    }
+}
+
+TEST_F(ScriptSearch, WorkThatNeverStartsShowsTheLockThatItsPollsMeet) {
+    write("s.js", R"js(workload({runs: 1});
+        onRequest((m) => redis.set("job", m.id));
+        loop("supervisor", {pause: "5s"}, async () => {
+            if (!(await redis.setnx("lock", 1))) return;
+            await redis.expire("lock", 60);
+            const id = await redis.get("job");
+            if (id) { note(id, "done"); await redis.del("job"); }
+            await redis.del("lock");
+        });
+        promise.noneLost("done");)js");
+    EXPECT_THAT(on_one_line(command("explore s.js --only crash --no-hints").out),
+                HasSubstr("runs SETNX lock 1, and gets 0"));
+}
+
+TEST_F(ScriptSearch, AHandlerThatLeavesItsWorkBehindDoesNotPass) {
+    write("s.js", R"js(broker("kafka"); queues({q: {partitions: 1}}); workload({runs: 2});
+        consume("q", (m) => void sleep("3s").then(() => { note(m.id, "done"); return m.ack(); }));
+        promise.noneLost("done");)js");
+    const Finished ran = command("explore s.js --only crash");
+    EXPECT_EQ(ran.exit_code, 64);
+    EXPECT_THAT(ran.err, HasSubstr("after the handler has returned"));
+}
+
 }  // namespace script_search_test
 }  // namespace redeliver::cli

@@ -44,6 +44,10 @@ void QueueCalls::check_options(const Call& call, const pipeline::Queue& queue) c
         !pipeline::is_one_of(broker, {BrokerKind::kafka, BrokerKind::rocketmq, BrokerKind::pulsar}))
         program.refuse(
             call, "found a key, which needs kafka, rocketmq, pulsar, or an ordered queue of sqs");
+    if (is_fifo && call.site != 0 && call.text(key_argument).empty())
+        program.refuse(call,
+                       "found no key, but an ordered queue of sqs needs one as its message group; "
+                       "pass {key: m.key}");
     if (call.arguments[id_argument] && !is_fifo)
         program.refuse(call, "found a deduplication id, which needs an ordered queue of sqs");
     const Duration after =
@@ -76,10 +80,13 @@ Reply QueueCalls::publish(Task& task) {
         .queue = static_cast<std::size_t>(queue - servers.queues.data()),
         .message = message,
         .body = call.text(body_argument),
-        .key = call.arguments[key_argument].value_or(fmt::format("key-{}", script.key_of(message))),
+        // Without onRequest, users publish their messages themselves, from no line of the script.
+        .key = call.site == 0 ? fmt::format("key-{}", script.key_of(message))
+                              : call.text(key_argument),
         .after = call.arguments[after_argument] ? duration_in(call, after_argument) : Duration{},
         .deduplication_id = call.text(id_argument)};
-    sent.sharding_key = java_hash(sent.key);
+    // Without a key, RocketMQ's client takes the queues in turn.
+    sent.sharding_key = sent.key.empty() ? script.keyless_publishes++ : java_hash(sent.key);
     return worker_.with_faults(
         task, message, request_for(pipeline::Verb::publish, script), [&] -> Reply {
             script.lines.note_publish(message, request_for(pipeline::Verb::publish, script));
@@ -101,8 +108,8 @@ void QueueCalls::note_answer(const Call& call, Run* holder) {
             "found extend(), which only sqs and redis have; raise the queue's timeout");
     if (holder == nullptr && call.verb != Verb::extend)
         throw std::logic_error(
-            "found an ack or a nack after the consumer has gone on to its next message; await it "
-            "in the handler");
+            "found an ack or a nack after the handler has returned, but a consumer has only one "
+            "message at a time; await the work and its ack in the handler");
     // Only the first answer counts, because a broker may close the connection at a second.
     if (holder == nullptr || holder->answer != Run::Answer::none) return;
     if (call.verb != Verb::extend)

@@ -60,6 +60,7 @@ public:
     std::map<std::pair<std::string, std::string>, MessageId> entries;
     /// The last step that changed each Redis key. Filled only if the trial is recorded.
     std::map<std::string, sim::StepNumber> key_writes;
+    std::uint32_t keyless_publishes = 0;
 
 private:
     /// The clock of the current process. Code that runs on a server, or in a promise, has none.

@@ -48,9 +48,8 @@ void Worker::execute(const std::shared_ptr<Run>& run, const char* entry, std::st
            run->open_calls == 1 && run->open_timers == 0)
         tasks = complete(std::move(tasks.front()));
     start_threads(std::move(tasks));
-    // A consumer that has forgotten an await may still answer, when its calls have ended.
-    while (!run->is_over || (run->consumer != nullptr && run->open_calls > 0 &&
-                             (run->answer == Run::Answer::none || queues_.is_answering(*run))))
+    // Waiting for other calls too would hide that a real consumer takes its next message meanwhile.
+    while (!run->is_over || (run->consumer != nullptr && queues_.is_answering(*run)))
         run->changed.wait();
     runs_.erase(run->number);
     sql_.end_transactions(*run);
