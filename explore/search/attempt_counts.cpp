@@ -112,8 +112,9 @@ void AttemptCounts::count(const Scenario& story, std::uint64_t number, const Att
     Tally& tally = counts.tallies[*attempt.tried];
     const auto last = static_cast<std::uint32_t>(attempt.plan.faults.size() - 1);
     ++tally.tried;
-    if (std::ranges::count(result.inert_faults, last) == 0) ++tally.struck;
-    if (result.behaviour != attempt.base_behaviour) ++tally.changed;
+    const bool has_struck = !std::ranges::contains(result.inert_faults, last);
+    if (has_struck) ++tally.struck;
+    if (has_struck && result.behaviour != attempt.base_behaviour) ++tally.changed;
     if (broke) ++tally.broke;
 }
 

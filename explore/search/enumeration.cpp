@@ -6,6 +6,7 @@
 
 #include "explore/search/assumptions.h"
 #include "explore/search/challenges.h"
+#include "explore/search/error_paths.h"
 #include "explore/search/overlaps.h"
 #include "explore/trial/judgement.h"
 #include "sim/ensure.h"
@@ -162,6 +163,8 @@ public:
                                                           : "pause_past_timer";
             return std::ranges::count(variants_, find_variant(kind)) == 0;
         });
+        if (options.faults == 1 && !scope_.is_baseline_broken)
+            overlaps_.append_range(error_paths_of(base_, variants_));
         if (!overlaps_.empty() || !system_of(scenario).shared_operations().empty())
             scope_.overlaps = overlaps_.size();
         for (const Site& site : own_.sites) {

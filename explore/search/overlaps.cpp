@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "explore/search/late_inserts.h"
+#include "explore/search/late_calls.h"
 #include "explore/search/other_keys.h"
 #include "explore/search/takeovers.h"
 #include "model/subjects.h"
@@ -119,7 +119,7 @@ std::vector<Attempt> overlaps_of(const Scenario& scenario, const std::vector<Mes
     if (sorted.size() > 1 && pairs_in(sorted).empty() && scenario.workload.messages.empty())
         sorted[1].session = sorted[0].session;
     add_overlaps(scenario, sorted, pairs_in(sorted), recording, seed, attempts);
-    std::ranges::move(late_inserts_of(scenario, messages, recording, seed),
+    std::ranges::move(late_calls_of(scenario, messages, recording, seed),
                       std::back_inserter(attempts));
     std::ranges::move(takeovers_of(scenario, messages, recording, seed),
                       std::back_inserter(attempts));

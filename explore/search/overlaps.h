@@ -12,7 +12,7 @@ namespace redeliver::scenarios {
 /// session has a lock, extra trials pause the lock's holder until the lock has expired.
 /// `recording` comes from a trial with these messages and this seed. There are none if the
 /// system has no shared rows, or if no two messages can have the same session. A script also gets
-/// overlaps of different sessions, late inserts and takeovers.
+/// overlaps of different sessions, late calls and takeovers.
 std::vector<Attempt> overlaps_of(const Scenario& scenario, const std::vector<Message>& messages,
                                  const Recording& recording, std::uint64_t seed);
 

@@ -147,10 +147,11 @@ std::vector<Fact> scope_facts(const Explored& explored) {
     if (scope.overlaps == 0U)
         facts.push_back({"races", "none was tried, because no two messages have the same session"});
     else if (scope.overlaps)
-        facts.push_back(
-            {"races", counted(scope.overlaps_tried, "trial") +
-                          (is_script(explored) ? " of races, which may use latency or a long_pause"
-                                               : " in which two messages of a session overlap")});
+        facts.push_back({"races", counted(scope.overlaps_tried, "trial") +
+                                      (is_script(explored)
+                                           ? " of races and error paths, which may use latency, a "
+                                             "long_pause, or a crash after another fault"
+                                           : " in which two messages of a session overlap")});
     if (scope.faults == 2) facts.push_back({"pairs", pairs_sentences(scope)});
     return facts;
 }
@@ -250,8 +251,8 @@ Fact coverage_fact(const Explored& explored) {
     const std::uint64_t in_baseline = result.scope.baseline_points.value_or(ran);
     if (result.scope.faults == 1 && ran > in_baseline)
         text +=
-            fmt::format("; {} of them only after a fault or in a race, so no fault was tried there",
-                        ran - in_baseline);
+            fmt::format("; {} of them only after a fault or in a race, so {} was tried there",
+                        ran - in_baseline, is_script(explored) ? "at most a crash" : "no fault");
     return {"coverage", text};
 }
 

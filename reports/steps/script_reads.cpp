@@ -1,5 +1,6 @@
 #include "reports/steps/script_reads.h"
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
@@ -42,6 +43,17 @@ std::set<sim::StepNumber> reads_before(const Recording& recording,
         }
     }
     return reads;
+}
+
+sim::StepNumber overwrite_of(const Recording& recording, sim::StepNumber write) {
+    const auto own = recording.remarks.find(write);
+    if (recording.script == nullptr || own == recording.remarks.end() || own->second.place.empty())
+        return sim::no_step;
+    const auto next = std::find_if(own, recording.remarks.end(), [&](const auto& each) {
+        return each.second.place == own->second.place &&
+               script_line_of(recording, each.first) != script_line_of(recording, write);
+    });
+    return next == recording.remarks.end() ? sim::no_step : next->first;
 }
 
 std::set<sim::StepNumber> last_polls(const Recording& recording) {

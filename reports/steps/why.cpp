@@ -168,6 +168,9 @@ private:
     }
 
     void add_reads_of_script() {
+        if (is_owed_)
+            for (const StepNumber number : std::set(chosen_))
+                if (is_main(*recording_.find(number))) require(overwrite_of(recording_, number));
         chosen_.merge(reads_before(recording_, required_));
         if (is_owed_)
             for (const StepNumber number : last_polls(recording_)) require(number);

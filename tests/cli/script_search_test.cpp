@@ -169,6 +169,41 @@ TEST_F(ScriptSearch, APausedWorkerWakesUpWhileAnotherHasItsMessage) {
                 HasSubstr("trials of races"));
 }
 
+// The two calls are a millisecond apart, so three messages would never arrive there by chance.
+TEST_F(ScriptSearch, AWriteArrivesBetweenTwoCallsOfALoop) {
+    write("s.js", R"js(workload({runs: 3}); settings({by_name: false});
+        onRequest((m) => redis.zadd("schedule", now(), m.id));
+        loop("scheduler", async () => {
+            const time = now();
+            for (const id of await redis.zrangebyscore("schedule", 0, time)) {
+                note(id, "ran");
+                if (cfg.by_name) await redis.zrem("schedule", id);
+                else await redis.zremrangebyscore("schedule", 0, time);
+            }
+        });
+        promise.noneLost("ran");)js");
+    EXPECT_THAT(broken_by("s.js --only latency"), ElementsAre("ran_none_lost"));
+    EXPECT_THAT(broken_by("s.js --only latency --set by_name=true"), IsEmpty());
+    EXPECT_THAT(on_one_line(command("explore s.js --only latency --no-hints").out),
+                HasSubstr("runs ZREMRANGEBYSCORE"));
+}
+
+TEST_F(ScriptSearch, ACatchBlockGetsACrash) {
+    write("s.js", R"js(broker("rabbitmq", {confirms: true}); queues({jobs: {}});
+        workload({runs: 1}); service("card"); settings({ack_first: true});
+        consume("jobs", async (m) => {
+            try { await http("card", {id: m.id}); } catch (error) {
+                if (cfg.ack_first) await m.ack();
+                await publish("jobs", {id: m.id});
+                if (cfg.ack_first) return;
+            }
+            await m.ack();
+        });
+        promise.noneLost("card");)js");
+    EXPECT_THAT(broken_by("s.js"), ElementsAre("card_none_lost"));
+    EXPECT_THAT(broken_by("s.js --set ack_first=false"), IsEmpty());
+}
+
 TEST_F(ScriptSearch, ALoopThatNeverStopsCallingGetsFaultsInFewRounds) {
     write("s.js", R"js(database({replication: "synchronous"}); workload({runs: 1});
         schema(`CREATE TABLE jobs (id text PRIMARY KEY)`);

@@ -1,0 +1,15 @@
+#pragma once
+
+#include <vector>
+
+#include "explore/search/enumeration.h"
+
+namespace redeliver::scenarios {
+
+/// Builds trials for the calls of a script that run only after a fault, such as those of a `catch`
+/// block. No single fault can hit them. Each trial has a failed call or a crash that leads there,
+/// and then a crash before or after one of those calls. It uses only faults of these `variants`.
+std::vector<Attempt> error_paths_of(const BaseTrial& base,
+                                    const std::vector<FaultVariant>& variants);
+
+}  // namespace redeliver::scenarios
