@@ -10,12 +10,22 @@
 
 #include "explore/trial/trial.h"
 #include "scenarios/story/system_kind.h"
+#include "sim/happenings.h"
 
 namespace redeliver::scenarios {
 
 namespace {
 
-constexpr std::size_t most_wakings = 12;
+constexpr std::size_t most_wakings = 18;
+constexpr std::size_t most_for_others = 24;
+
+sim::Instant last_request_before(const Recording& recording, const Recording::Execution& call) {
+    const auto last = std::ranges::find_last_if(recording.steps, [&](const sim::Step& step) {
+        return step.number < call.next_step && step.actor == call.node &&
+               step.as<sim::Sent>() != nullptr;
+    });
+    return last.empty() ? sim::Instant{} : last.front().at;
+}
 
 /// The lengths of the pause that end it just before a call of another process. That process may
 /// have taken over the message, or only its lock, for another message.
@@ -38,12 +48,17 @@ std::set<Duration> wakings_in(const Recording& paused, const Recording::Executio
         if (time >= length) continue;
         const Duration last = std::exchange(last_calls[each.message], time);
         const Duration waking = std::max((last + time) / 2, time - head_start);
-        if (each.message != held.message)
+        if (each.message != held.message) {
             of_others[{each.message, each.operation}] = waking;
-        else if (wakings.size() < most_wakings)
+        } else if (wakings.size() < most_wakings) {
             wakings.insert(waking);
+            // A reaper finds the message with a query that names none, and takes it over at once.
+            // The network decides which of two close calls arrives first, so try three moments.
+            const Duration query = last_request_before(paused, each) - time_of(held);
+            if (query > waking) wakings.insert({query, (query + time) / 2, time});
+        }
     }
-    wakings.insert_range(of_others | std::views::values | std::views::take(2 * most_wakings));
+    wakings.insert_range(of_others | std::views::values | std::views::take(most_for_others));
     wakings.erase(Duration{});
     return wakings;
 }

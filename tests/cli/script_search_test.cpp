@@ -188,6 +188,25 @@ TEST_F(ScriptSearch, AWriteArrivesBetweenTwoCallsOfALoop) {
                 HasSubstr("runs ZREMRANGEBYSCORE"));
 }
 
+TEST_F(ScriptSearch, APausedWorkerFinishesBetweenAReapersQueryAndItsUpdate) {
+    write("s.js", R"js(settings({stale: "30s", guard: false}); workload({runs: 1});
+        schema(`CREATE TABLE tasks (id text PRIMARY KEY, status text, beat timestamptz, result text)`);
+        onRequest((m) => db.query(`INSERT INTO tasks VALUES ($1, 'new') ON CONFLICT DO NOTHING`, [m.id]));
+        loop("worker", async () => {
+            const taken = await db.query(`UPDATE tasks SET status = 'busy', beat = now() WHERE status = 'new' RETURNING id`);
+            for (const {id} of taken.rows)
+                await db.query(`UPDATE tasks SET status = 'done', result = 'ok' WHERE id = $1 AND status = 'busy'`, [id]);
+        });
+        loop("reaper", {pause: "5s"}, async () => {
+            const stale = await db.query(`SELECT id FROM tasks WHERE status = 'busy' AND beat < now() - $1 * interval '1 ms'`, [cfg.stale]);
+            for (const {id} of stale.rows)
+                await db.query(`UPDATE tasks SET status = 'new' WHERE id = $1 AND status <> $2`, [id, cfg.guard ? "done" : ""]);
+        });
+        promise.always("final", ({tasks}) => tasks.some((t) => t.result && t.status !== "done") && "is open again");)js");
+    EXPECT_THAT(broken_by("s.js --only long_pause"), ElementsAre("final"));
+    EXPECT_THAT(broken_by("s.js --only long_pause --set guard=true"), IsEmpty());
+}
+
 TEST_F(ScriptSearch, ACatchBlockGetsACrash) {
     write("s.js", R"js(broker("rabbitmq", {confirms: true}); queues({jobs: {}});
         workload({runs: 1}); service("card"); settings({ack_first: true});
