@@ -93,9 +93,13 @@ std::unique_ptr<scenarios::Strategy> make_strategy(const ExploreOptions& options
                                   .variants = kinds});
     case Way::enumerate: break;
     }
+    // A script's races need faults that are not paired, and a second fault must not hide them.
+    ExploreOptions alone = options;
+    if (system_of(scenario).script() != nullptr) alone.faults = 1;
     return enumerate(scenario, {.faults = options.faults.value_or(1),
                                 .seed = options.seed,
-                                .variants = kinds,
+                                .variants = chosen_kinds(alone, story),
+                                .paired = kinds,
                                 .stops_at_broken_baseline = true});
 }
 

@@ -136,7 +136,8 @@ public:
     Enumeration(const Scenario& scenario, const EnumerationOptions& options)
         : options_(options),
           variants_(options.variants.empty() ? variants_of(scenario) : options.variants),
-          own_({options.faults == 2 ? with_time_for_pairs(scenario, options.seed, variants_)
+          paired_(options.paired.empty() ? variants_ : options.paired),
+          own_({options.faults == 2 ? with_time_for_pairs(scenario, options.seed, paired_)
                                     : scenario,
                 options.seed},
                variants_) {
@@ -213,7 +214,8 @@ public:
         }
         const std::uint64_t index = scope_.singles_tried++;
         if (options_.faults == 2 && index < own_.singles.size() &&
-            !own_.singles[index].user_gives_up)
+            !own_.singles[index].user_gives_up &&
+            std::ranges::contains(paired_, own_.singles[index].variant))
             consider(own_.singles[index], result);
     }
 
@@ -263,7 +265,7 @@ private:
         const Recording& recording = *followed_->result.recording;
         const sim::StepNumber fired = first_fault(recording);
         followed_->sites = prunes() ? sites_of(recording) : all_sites_of(recording);
-        for (const Single& second : singles_at(followed_->sites, variants_)) {
+        for (const Single& second : singles_at(followed_->sites, paired_)) {
             const Reach reach =
                 reach_of(followed_->sites[second.site], second.point, first.single, fired);
             if (reach == Reach::before) continue;
@@ -285,6 +287,7 @@ private:
 
     EnumerationOptions options_;
     std::vector<FaultVariant> variants_;
+    std::vector<FaultVariant> paired_;
     Load own_;
     const BaseTrial& base_ = own_.base;
     std::optional<Load> challenge_;

@@ -62,6 +62,8 @@ struct EnumerationOptions {
     std::uint32_t faults = 1;            ///< 1 or 2: singles, or singles and then pairs.
     std::uint64_t seed = 1;              ///< Of the workload and of everything that is drawn.
     std::vector<FaultVariant> variants;  ///< None is all.
+    /// Of those, the ones that are tried in pairs. None is all.
+    std::vector<FaultVariant> paired = {};
     /// Whether pairs that cannot show anything new are left out.
     enum class Pruning : std::uint8_t { on, off } pruning = Pruning::on;
     /// If the story fails without a fault, that trial is the only attempt.

@@ -11,9 +11,12 @@ namespace redeliver::scenarios {
 
 namespace {
 
-/// The requests and the work of the calls that are not in `seen`, which then has them too.
+/// The sites of the calls that are not in `seen`, which then has them too: each call as a whole,
+/// and its request or its work.
 std::vector<Site> new_sites_in(const Recording& recording, std::set<std::string>& seen) {
     const std::vector<Site> all = all_sites_of(recording);
+    std::vector<Site> calls = sites_of(recording);
+    std::erase_if(calls, [](const Site& site) { return !site.is_handler_step(); });
     std::vector<Site> sites;
     for (const Recording::Execution& each : recording.executions) {
         if (!seen.insert(each.operation + each.request).second) continue;
@@ -22,6 +25,9 @@ std::vector<Site> new_sites_in(const Recording& recording, std::set<std::string>
                    recording.operations[other.address.operation] == each.request;
         });
         if (site != all.end()) sites.push_back(*site);
+        const auto call =
+            std::ranges::find(calls, &each - recording.executions.data(), &Site::execution);
+        if (call != calls.end()) sites.push_back(*call);
     }
     return sites;
 }
@@ -30,8 +36,10 @@ std::vector<Site> new_sites_in(const Recording& recording, std::set<std::string>
 
 std::vector<Attempt> error_paths_of(const BaseTrial& base,
                                     const std::vector<FaultVariant>& variants) {
-    if (system_of(base.scenario()).script() == nullptr ||
-        !std::ranges::contains(variants, FaultVariant::crash) ||
+    std::vector<FaultVariant> seconds = {FaultVariant::crash, find_variant("error_answer").value()};
+    std::erase_if(seconds,
+                  [&](FaultVariant each) { return !std::ranges::contains(variants, each); });
+    if (system_of(base.scenario()).script() == nullptr || seconds.empty() ||
         !std::ranges::contains(base.result().covered, 0))
         return {};
     std::set<std::string> calls;
@@ -54,10 +62,11 @@ std::vector<Attempt> error_paths_of(const BaseTrial& base,
         const TrialResult result =
             runner.run(base.scenario(), plan, base.seed(), Level::everything);
         const std::vector<Site> reached = new_sites_in(*result.recording, calls);
-        for (const Single& crash : singles_at(reached, {FaultVariant::crash})) {
+        for (const Single& second : singles_at(reached, seconds)) {
             Attempt& attempt = attempts.emplace_back(Attempt{.seed = base.seed(), .plan = plan});
-            attempt.plan.faults.push_back(fault_at(reached[crash.site], crash.point, crash.variant,
-                                                   base.scenario(), *result.recording));
+            attempt.plan.faults.push_back(fault_at(reached[second.site], second.point,
+                                                   second.variant, base.scenario(),
+                                                   *result.recording));
         }
     }
     return attempts;

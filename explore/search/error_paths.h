@@ -8,7 +8,8 @@ namespace redeliver::scenarios {
 
 /// Builds trials for the calls of a script that run only after a fault, such as those of a `catch`
 /// block. No single fault can hit them. Each trial has a failed call or a crash that leads there,
-/// and then a crash before or after one of those calls. It uses only faults of these `variants`.
+/// and then fails one of those calls, or crashes before or after it. It uses only faults of these
+/// `variants`.
 std::vector<Attempt> error_paths_of(const BaseTrial& base,
                                     const std::vector<FaultVariant>& variants);
 

@@ -149,8 +149,7 @@ std::vector<Fact> scope_facts(const Explored& explored) {
     else if (scope.overlaps)
         facts.push_back({"races", counted(scope.overlaps_tried, "trial") +
                                       (is_script(explored)
-                                           ? " of races and error paths, which may use latency, a "
-                                             "long_pause, or a crash after another fault"
+                                           ? " of races and error paths, each with up to two faults"
                                            : " in which two messages of a session overlap")});
     if (scope.faults == 2) facts.push_back({"pairs", pairs_sentences(scope)});
     return facts;
@@ -250,9 +249,9 @@ Fact coverage_fact(const Explored& explored) {
                                    is_script(explored) ? "calls" : "handlers, steps and branches");
     const std::uint64_t in_baseline = result.scope.baseline_points.value_or(ran);
     if (result.scope.faults == 1 && ran > in_baseline)
-        text +=
-            fmt::format("; {} of them only after a fault or in a race, so {} was tried there",
-                        ran - in_baseline, is_script(explored) ? "at most a crash" : "no fault");
+        text += fmt::format("; {} of them only after a fault or in a race, so {} was tried there",
+                            ran - in_baseline,
+                            is_script(explored) ? "at most a crash or an error" : "no fault");
     return {"coverage", text};
 }
 

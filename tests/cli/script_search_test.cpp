@@ -183,6 +183,10 @@ TEST_F(ScriptSearch, AWriteArrivesBetweenTwoCallsOfALoop) {
         });
         promise.noneLost("ran");)js");
     EXPECT_THAT(broken_by("s.js --only latency"), ElementsAre("ran_none_lost"));
+    EXPECT_THAT(
+        broken_by("s.js --faults 2 --set workload.runs=2 --without crash --without crash_server "
+                  "--without lose_server --without fail_over_server --trials 2000"),
+        ElementsAre("ran_none_lost"));
     EXPECT_THAT(broken_by("s.js --only latency --set by_name=true"), IsEmpty());
     EXPECT_THAT(on_one_line(command("explore s.js --only latency --no-hints").out),
                 HasSubstr("runs ZREMRANGEBYSCORE"));
@@ -221,6 +225,29 @@ TEST_F(ScriptSearch, ACatchBlockGetsACrash) {
         promise.noneLost("card");)js");
     EXPECT_THAT(broken_by("s.js"), ElementsAre("card_none_lost"));
     EXPECT_THAT(broken_by("s.js --set ack_first=false"), IsEmpty());
+}
+
+TEST_F(ScriptSearch, ACallInACatchBlockFailsToo) {
+    write("s.js", R"js(broker("sqs"); queues({jobs: {}}); workload({runs: 1}); service("card");
+        consume("jobs", async (m) => {
+            try { await http("card", {id: m.id}); } catch (error) {
+                await publish("jobs", {id: m.id}).catch(() => {});
+            }
+            await m.ack();
+        });
+        promise.noneLost("card");)js");
+    EXPECT_THAT(broken_by("s.js --only error_answer"), ElementsAre("card_none_lost"));
+}
+
+TEST_F(ScriptSearch, OnSqsTheRestOfABatchFollowsANack) {
+    write("s.js", R"js(broker("sqs"); queues({jobs: {ordered: true}});
+        workload({runs: 3, sessions: 1}); service("card", {time: "2s"});
+        consume("jobs", {batch: 10}, async (m) => {
+            await http("card", {id: m.id});
+            await m.ack();
+        });
+        promise.inOrder("card");)js");
+    EXPECT_THAT(broken_by("s.js --only error_answer"), ElementsAre("card_in_order"));
 }
 
 TEST_F(ScriptSearch, ALoopThatNeverStopsCallingGetsFaultsInFewRounds) {

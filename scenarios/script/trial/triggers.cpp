@@ -62,7 +62,10 @@ bool deliver(Worker& worker, pipeline::Consumer& consumer, std::size_t position,
 void consume(Worker& worker) {
     const auto consumer = worker.script.transport->consumer(
         worker.handler, std::string(sim::Process::current()->name()));
-    const bool keeps_order = worker.script.design.servers.queues[worker.handler.queue].is_ordered;
+    // SQS hands over a whole batch, and leaves it to the worker what follows a failure.
+    const auto& servers = worker.script.design.servers;
+    const bool keeps_order = servers.queues[worker.handler.queue].is_ordered &&
+                             servers.broker.kind != pipeline::BrokerKind::sqs;
     for (std::vector<pipeline::Item> batch; true; batch.clear()) {
         consumer->fetch(batch);
         // Sleep to avoid a busy loop, because a fetch from a broker that is down fails at once.
