@@ -76,8 +76,8 @@ fs::path evidence_path(const ReviewOptions& options) {
     const fs::path source = options.source.value_or("out");
     if (const auto file = evidence_in(source)) return *file;
     throw UsageError(
-        fmt::format("review: found no {} in '{}', expected the output folder of redeliver test for "
-                    "an application, or that of one shard",
+        fmt::format("review: found no {} in '{}', expected the output folder of redeliver test, or "
+                    "that of one shard",
                     tester::evidence_file_name, source.string()));
 }
 
@@ -130,7 +130,11 @@ std::string accept_file_of(const TestOptions& test) {
 tester::KnownBreaches accepted_now(const TestOptions& test) {
     tester::KnownBreaches known = test.known;
     const std::string file = accept_file_of(test);
-    if (fs::exists(file)) known.read_all(read_file(file), file);
+    if (!fs::exists(file)) return known;
+    if (test.accepted || test.setup.is_application())
+        known.read_all(read_file(file), file);
+    else
+        add_answers_about_workers(tester::KnownBreaches(read_file(file), file), known);
     return known;
 }
 
@@ -151,9 +155,11 @@ tester::Result judge_in_dialog(TestOptions& test, tester::StoredRun& run, Stream
         has_changed |= has_saved;
     };
     follow(dialog.ask_questions(result.summary));
-    follow(dialog.offer_places(result));
-    follow(dialog.offer_findings(result, accepted_now(test)));
-    follow(dialog.offer_endings(result));
+    if (run.setup.is_application()) {
+        follow(dialog.offer_places(result));
+        follow(dialog.offer_findings(result, accepted_now(test)));
+        follow(dialog.offer_endings(result));
+    }
     // Ask again, because a trial that is now accepted may raise a new question.
     follow(dialog.ask_questions(result.summary));
     if (has_changed)
@@ -172,7 +178,8 @@ bool can_ask(const ReviewOptions& options) {
 
 void explain_how_to_accept(const TestOptions& test, tester::Result& result) {
     const bool writes_new_file = test.accepted && !fs::exists(*test.accepted);
-    if (!writes_new_file && !test.is_json && !result.campaign.value().findings.empty())
+    if (!writes_new_file && !test.is_json && test.setup.is_application() &&
+        !result.campaign.value().findings.empty())
         result.summary.notes.emplace_back(
             "to add these findings to your accept file without a terminal, put 'yes |' before "
             "this command");

@@ -117,10 +117,9 @@ private:
             display_.print(reports::output_lines(*deaf.log));
         if (!breaches.empty()) return ExitCode::not_as_expected;
         tester::CampaignResult alone;
-        if (record.application && plan.fault)
-            alone.tried = {{.fault = *plan.fault,
-                            .then = plan.then,
-                            .assumptions = record.application->assumptions}};
+        if (plan.fault)
+            alone.tried = {
+                {.fault = *plan.fault, .then = plan.then, .assumptions = assumptions_in(record)}};
         else
             alone.calm = record;
         const auto questions = raise_questions(alone, options_.setup.claims);
@@ -270,8 +269,8 @@ private:
             *options_.accepted));
         if (!all.answers().empty())
             words_.notes.push_back(
-                fmt::format("{} also answers yes to every question, so read it: only "
-                            "'is best effort' is commented out",
+                fmt::format("{} also has a yes for every question, so read it: those that hide the "
+                            "most are commented out",
                             *options_.accepted));
     }
 

@@ -119,15 +119,14 @@ add_folder_library(tester
         decide/snapshot.cpp
         decide/work.cpp
         decide/worker_state.cpp
-        effects/additions.cpp
         effects/effect_choice.cpp
         effects/effect_counter.cpp
         effects/effects.cpp
         effects/increments.cpp
         effects/last_value.cpp
-        effects/other_writes.cpp
         effects/shared_total.cpp
         effects/shown_order.cpp
+        endings/attempt_records.cpp
         endings/background.cpp
         endings/best_effort.cpp
         endings/blind_spots.cpp
@@ -141,6 +140,7 @@ add_folder_library(tester
         endings/hashes.cpp
         endings/job_libraries.cpp
         endings/matching.cpp
+        endings/measured_durations.cpp
         endings/parents.cpp
         endings/questions.cpp
         endings/random_cells.cpp
@@ -164,6 +164,7 @@ add_folder_library(tester
         flows/sender.cpp
         flows/survey.cpp
         history/calls.cpp
+        history/call_ids.cpp
         history/delayed_work.cpp
         history/ending.cpp
         history/fault.cpp
@@ -172,6 +173,7 @@ add_folder_library(tester
         history/record.cpp
         history/rows.cpp
         messages/cells.cpp
+        messages/call_names.cpp
         messages/charsets.cpp
         messages/decoding.cpp
         messages/job_ids.cpp
@@ -217,6 +219,7 @@ add_folder_library(tester
         secrets/secrets.cpp
         secrets/text_replacer.cpp
         servers/bson.cpp
+        servers/call_receiver.cpp
         servers/database_address.cpp
         servers/dns.cpp
         servers/harmless_requests.cpp
@@ -320,9 +323,13 @@ add_folder_library(tester
         trial/trial.cpp
         trial/trial_state.cpp
         trial/worker_pool.cpp
+        trial/worker_writes.cpp
         trial/write_recorder.cpp
         trial/write_trap.cpp
         verdict/assessment.cpp
+        verdict/usual_amounts.cpp
+        verdict/other_writes.cpp
+        verdict/amounts.cpp
         verdict/controls.cpp
         verdict/evidence.cpp
         verdict/fault_parts.cpp

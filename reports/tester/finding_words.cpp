@@ -141,6 +141,10 @@ std::string consequence_of(const tester::Finding& finding) {
     if (const std::string place = place_of(finding.breach, record); !place.empty())
         text =
             (promise == Promise::none_lost ? "it is missing from " : "it shows twice in ") + place;
+    if (const tester::WrongWrite* const write = wrong_write_of(finding.breach, record))
+        return fmt::format(
+            "{}: {}", promise == Promise::none_lost ? "it lacks a write" : "it is written twice",
+            write->seen);
     if (promise == Promise::all_at_work && !record.ended.empty())
         text = fmt::format("{} exits with {}",
                            finding.breach.service.empty() ? "the worker" : finding.breach.service,
@@ -388,21 +392,22 @@ std::string cause_of(const tester::Finding& finding) {
 }
 
 FindingReport in_words(const tester::Finding& finding) {
-    FindingReport told = {.finding = &finding,
-                          .sentence = sentence(finding),
-                          .damage = damage_of(finding),
-                          .horizon_warning = horizon_warning(finding),
-                          .when = when_of(finding),
-                          .is_in_library = finding.is_in_library(),
-                          .holds_all = finding.window.holds_all,
-                          .why_no_source = why_no_source(finding),
-                          .rows = row_lines(finding, Cells::all),
-                          .short_rows = row_lines(finding, Cells::telling),
-                          .race_steps = race_step_lines(finding.record, finding.labels),
-                          .race_endings = race_ending_lines(finding.record),
-                          .questions = doubts_about(finding),
-                          .names_place = finding.record.repeated_writes.empty() &&
-                                         !place_of(finding.breach, finding.record).empty()};
+    FindingReport told = {
+        .finding = &finding,
+        .sentence = sentence(finding),
+        .damage = damage_of(finding),
+        .horizon_warning = horizon_warning(finding),
+        .when = when_of(finding),
+        .is_in_library = finding.is_in_library(),
+        .holds_all = finding.window.holds_all,
+        .why_no_source = why_no_source(finding),
+        .rows = row_lines(finding, Cells::all),
+        .short_rows = row_lines(finding, Cells::telling),
+        .race_steps = race_step_lines(finding.record, finding.labels),
+        .race_endings = race_ending_lines(finding.record),
+        .questions = doubts_about(finding),
+        .names_place = wrong_write_of(finding.breach, finding.record) == nullptr &&
+                       !place_of(finding.breach, finding.record).empty()};
     if (const std::optional<tester::Diagnosis>& diagnosis = finding.diagnosis) {
         told.cause = diagnosis->id;
         told.title = diagnosis->title;

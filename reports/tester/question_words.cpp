@@ -38,12 +38,7 @@ std::vector<std::string> answer_lines(const tester::Question& question) {
     return lines;
 }
 
-std::string how_to_answer(bool can_review) {
-    if (!can_review)
-        return fmt::format(
-            "Add each line with yes or no to your accept file (default: {}), and run the test "
-            "again.",
-            tester::default_accept_file);
+std::string how_to_answer() {
     return fmt::format(
         "Run 'redeliver review' in a terminal, or add each line with yes or no to your accept file "
         "(default: {}).",

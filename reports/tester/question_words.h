@@ -14,9 +14,7 @@ std::string question_text(const tester::Question& question);
 std::string risk_text(const tester::Question& question);
 /// The lines that the user adds to the --accept file to answer the question with yes.
 std::vector<std::string> answer_lines(const tester::Question& question);
-/// Tells the user how to answer questions. `can_review` is true only for applications, because
-/// `redeliver test` stores the trials for `redeliver review` only for them.
-std::string how_to_answer(bool can_review);
+std::string how_to_answer();
 
 /// Notes on the user's input that the verdict depends on: `ignored: metrics.*`, `answered: …`
 std::vector<std::string> premise_notes(const tester::Summary& summary);

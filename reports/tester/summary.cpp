@@ -428,8 +428,7 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
     if (!words.index_page.empty()) text += whole_line("index", words.index_page);
     for (const Bug& bug : bugs_of(findings)) text += finding_lines(bug, look);
     for (const tester::Question& question : words.questions) text += question_lines(question, look);
-    if (!words.questions.empty())
-        text += "\n" + labelled("to answer", how_to_answer(is_of_application(words)), look);
+    if (!words.questions.empty()) text += "\n" + labelled("to answer", how_to_answer(), look);
     const std::string verdict = run_verdict(result, words);
     if (!findings.empty() || !words.questions.empty()) text += '\n';
     return text + promise_lines(words, is_of_application(words), words.is_verbose, look) +

@@ -202,8 +202,7 @@ std::string questions_html(const CampaignWords& words) {
             "<span class=\"sentence\">{}</span>\n<p>{}</p>\n{}</div>\n",
             markup_text(question_text(question)), markup_text(risk_text(question)),
             lines_html(answer_lines(question)));
-    return html + fmt::format("<p class=\"cut\">{}</p>\n",
-                              markup_text(how_to_answer(is_of_application(words))));
+    return html + fmt::format("<p class=\"cut\">{}</p>\n", markup_text(how_to_answer()));
 }
 
 std::string limits_html(const std::vector<tester::Limit>& limits) {

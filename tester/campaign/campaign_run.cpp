@@ -269,7 +269,7 @@ void CampaignRun::revise(CampaignResult& campaign) {
     stored_->evidence = context_.runner().alone().evidence();
     // Each round may confirm other trials, and one that does not recur needs more controls.
     constexpr int most_rounds = 4;
-    for (int i = 0; i < most_rounds && stored_->evidence && has_outdated_verdict(); ++i) {
+    for (int i = 0; i < most_rounds && has_outdated_verdict(); ++i) {
         revise_once(campaign);
         finish_shared_waits();
     }
@@ -289,7 +289,7 @@ void CampaignRun::revise_once(CampaignResult& campaign) {
     const auto run = [&](const TrialPlan& trial) {
         if (!trials.has(trial)) return run_trial(trial);
         Record record = trials.take(trial);
-        violations_[record.application.value().trial] = judge(record, plan.expected);
+        violations_[record.trial] = judge(record, plan.expected);
         return record;
     };
     CampaignResult revised;
@@ -305,10 +305,9 @@ Record CampaignRun::run_trial(const TrialPlan& plan) {
     Record record = context_.runner().run(plan);
     if (record.ending == Record::Ending::undecided && result_.undecided_logs.empty())
         result_.undecided_logs = record.logs;
-    if (record.application) {
-        stored_->campaign.push_back(record.application->trial);
-        violations_[record.application->trial] = judge(record, stored_->plan.expected);
-    }
+    stored_->campaign.push_back(record.trial);
+    // Later trials never change the verdict on a worker.
+    if (record.application) violations_[record.trial] = judge(record, stored_->plan.expected);
     return record;
 }
 

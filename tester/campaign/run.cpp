@@ -99,7 +99,8 @@ Case case_of(const Finding& finding, const Result& result) {
     // With fewer messages, a replay might choose another place.
     const std::string place = place_of(finding.breach, finding.record);
     for (const EffectPlace& each : result.effect_places)
-        if (!setup.effects_in && (result.effect_places.size() == 1 || text(each) == place))
+        if (!setup.effects_in && wrong_write_of(finding.breach, finding.record) == nullptr &&
+            (result.effect_places.size() == 1 || text(each) == place))
             setup.effects_in = each.name;
     if (plan.messages > 0) setup.messages = plan.messages - (setup.poison ? 1 : 0);
     if (has_single_message(plan)) setup.messages = 1;

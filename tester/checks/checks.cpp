@@ -76,8 +76,9 @@ Violations lost(const History& history) {
         for (const auto& [place, effects] : record.effects_by_place)
             fewest = std::min(fewest, count_of(effects, message));
         // A message that the broker still holds is not lost.
-        if (fewest < times && !record.unpublished.contains(message) &&
-            !record.given_up.contains(message) && std::ranges::count(record.left, message) == 0)
+        if ((fewest < times || record.lost_writes.contains(message)) &&
+            !record.unpublished.contains(message) && !record.given_up.contains(message) &&
+            std::ranges::count(record.left, message) == 0)
             messages.push_back(message);
     }
     if (record.is_poison_dropped) messages.push_back(record.poison);
@@ -222,9 +223,16 @@ bool is_about_data(Promise promise) {
            promise == Promise::none_half_done || promise == Promise::none_different;
 }
 
+const WrongWrite* wrong_write_of(const Breach& breach, const Record& record) {
+    if (breach.promise != Promise::none_lost && breach.promise != Promise::none_twice)
+        return nullptr;
+    const auto& all =
+        breach.promise == Promise::none_lost ? record.lost_writes : record.repeated_writes;
+    return all.contains(breach.message) ? &all.at(breach.message) : nullptr;
+}
+
 std::string place_of(const Breach& breach, const Record& record) {
-    if (breach.promise == Promise::none_twice && record.repeated_writes.contains(breach.message))
-        return record.repeated_writes.at(breach.message);
+    if (const WrongWrite* const write = wrong_write_of(breach, record)) return write->place;
     for (const auto& [place, effects] : record.effects_by_place) {
         const std::uint32_t count = count_of(effects, breach.message);
         if (breach.promise == (count == 0 ? Promise::none_lost : Promise::none_twice) && count != 1)

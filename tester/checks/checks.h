@@ -68,6 +68,8 @@ struct Breach {
     friend auto operator<=>(const Breach&, const Breach&) = default;
 };
 
+/// Null unless the violation is in a worker's writes besides its effects.
+const WrongWrite* wrong_write_of(const Breach& breach, const Record& record);
 /// The place that shows a lost or repeated effect, if several are checked. Otherwise empty.
 std::string place_of(const Breach& breach, const Record& record);
 

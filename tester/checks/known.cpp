@@ -1,6 +1,7 @@
 #include "tester/checks/known.h"
 
 #include <algorithm>
+#include <array>
 #include <set>
 #include <vector>
 
@@ -152,10 +153,18 @@ std::string KnownBreaches::text(bool is_proposal) const {
     text += fmt::format("version {}\n", accept_file_version);
     for (const auto& [rule, line] : all_) text += rule.text() + "\n";
     for (const auto& [claim, is_true] : answers_) {
-        if (is_proposal && claim_in(claim)->claim == Claim::best_effort) text += "# ";
+        if (is_proposal && claim_in(claim)->needs_reading) text += "# ";
         text += answer_line(claim, is_true) + "\n";
     }
     return text + findings_.text() + endings_.text();
+}
+
+void add_answers_about_workers(const KnownBreaches& file, KnownBreaches& known) {
+    constexpr std::array kinds = {
+        Claim::written_twice, Claim::best_effort, Claim::may_be_dropped,  Claim::may_overtake,
+        Claim::real_work,     Claim::unchecked,   Claim::idempotency_key, Claim::remembers_keys};
+    for (const auto& [claim, is_true] : file.answers())
+        if (std::ranges::contains(kinds, claim_in(claim)->claim)) known.answer(claim, is_true);
 }
 
 }  // namespace redeliver::tester

@@ -91,4 +91,8 @@ private:
     UserAnswers answers_;
 };
 
+/// The default accept file may also belong to an application in the same folder, so a test of
+/// workers takes only these answers from it.
+void add_answers_about_workers(const KnownBreaches& file, KnownBreaches& known);
+
 }  // namespace redeliver::tester

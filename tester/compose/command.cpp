@@ -83,6 +83,8 @@ Command environment_in(const Path& folder, const Container& container, const Pro
         // The process inherits that one.
         if (!value || value->escaped() == "${" + name + "}") continue;
         const Text local = local_value(name, *value, container, folder, command);
+        if (turns_on_reloader(name, value->value()))
+            command.checks.push_back(fmt::format("Remove {}, which turns on a reloader.", name));
         command.text += fmt::format("{}={} ", Text(name).word(), values.save(name, local).word());
     }
     return command;

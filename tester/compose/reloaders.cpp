@@ -11,6 +11,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/ascii.h"
+
 namespace redeliver::tester::compose {
 namespace {
 
@@ -47,6 +49,7 @@ constexpr std::array known_reloaders = {
     Reloader{.program = "gunicorn", .on = "--reload"},
     Reloader{.program = "hypercorn", .on = "--reload"},
     Reloader{.program = "granian", .on = "--reload"},
+    Reloader{.program = "sanic", .on = "--reload --auto-reload -r"},
     Reloader{.program = "nest", .subcommand = "start", .on = "--watch -w"},
     Reloader{.program = "node",
              .on = "--watch --watch-path --watch-preserve-output",
@@ -140,6 +143,12 @@ std::optional<std::vector<Text>> watched_process(const std::vector<Text>& proces
     return process[target].split(Text::Escapes::shell);
 }
 
+bool is_reload_variable(std::string_view assignment) {
+    const std::size_t equals = assignment.find('=');
+    return equals != std::string_view::npos &&
+           turns_on_reloader(assignment.substr(0, equals), assignment.substr(equals + 1));
+}
+
 bool still_reloads(const std::string& command) {
     constexpr std::array signs = {"--reload",   "--watch",   "--watch-path", "nodemon",
                                   "watchfiles", "watchmedo", "ts-node-dev"};
@@ -147,7 +156,9 @@ bool still_reloads(const std::string& command) {
     for (const auto& words : simple_commands_in(command))
         for (const std::string_view word : words) {
             if (std::ranges::count(signs, program_in(word.substr(0, word.find('=')))) > 0 ||
-                (word == "watch" && (before == "tsx" || before == "dotnet" || before == "cargo")))
+                (word == "watch" && (before == "tsx" || before == "dotnet" || before == "cargo")) ||
+                (word == "--dev" && command.contains("sanic")) || is_reload_variable(word) ||
+                (program_in(word) == "air" && word.data() == words.front().data()))
                 return true;
             before = program_in(word);
         }
@@ -155,6 +166,13 @@ bool still_reloads(const std::string& command) {
 }
 
 }  // namespace
+
+bool turns_on_reloader(std::string_view variable, std::string_view value) {
+    constexpr std::array names = {"UVICORN_RELOAD", "GRANIAN_RELOAD", "SANIC_AUTO_RELOAD"};
+    constexpr std::array yes = {"1", "true", "yes", "on"};
+    return std::ranges::contains(names, variable) &&
+           std::ranges::contains(yes, sim::lower_case(value));
+}
 
 Command without_reloaders(const std::vector<Text>& process) {
     constexpr std::size_t most_words = 200;

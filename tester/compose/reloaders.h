@@ -11,4 +11,7 @@ namespace redeliver::tester::compose {
 /// was turned off, and ask the user to do that for the others.
 Command without_reloaders(const std::vector<Text>& process);
 
+/// As `UVICORN_RELOAD=true` does.
+bool turns_on_reloader(std::string_view variable, std::string_view value);
+
 }  // namespace redeliver::tester::compose

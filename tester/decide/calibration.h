@@ -8,6 +8,7 @@
 
 #include "tester/decide/jump_check.h"
 #include "tester/durations.h"
+#include "tester/history/call_ids.h"
 #include "tester/messages/message_tracker.h"
 
 namespace redeliver::tester {
@@ -15,6 +16,7 @@ namespace redeliver::tester {
 /// What the trials without faults have measured. Four members can still grow after a fault, because
 /// only recovery may show them: `lateness`, `has_claims` and the two thresholds.
 struct Calibration {
+    CallIds call_ids;
     bool has_baseline = false;
     /// The longest time for which a worker held a message, not counting waits for its turn.
     Milliseconds hold{0};

@@ -228,7 +228,10 @@ private:
                 record_.last_seen_in[number] = location.place;
                 return;
             }
-            if (!is_usual && !location.is_own) mark = location.place;
+            if (is_usual || location.is_own) continue;
+            mark = location.place;
+            record_.is_still_retried |=
+                backlog_.messages.at(number).left_places.contains(location.pattern);
         }
         if (!mark && trial_.plan.keeps_failing) mark = record_of_failure(number);
         if (!mark && !trial_.plan.may_drop_job) return;

@@ -280,6 +280,8 @@ struct MessageState {
     /// The live workers that have had it.
     std::vector<std::size_t> holders = {};
     std::vector<Location> locations = {};
+    /// The patterns of the places that it has been in, and has left again.
+    std::set<std::string> left_places = {};
 };
 
 /// What the servers that carry messages still owe.

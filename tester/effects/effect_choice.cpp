@@ -16,8 +16,6 @@
 namespace redeliver::tester {
 namespace {
 
-constexpr std::string_view disputed_words = "a message is repeated or missing in";
-
 bool is_call(const EffectPlace& place) { return place.kind == EffectPlace::Kind::call; }
 
 std::string_view prefix_of(std::string_view name) {
@@ -57,6 +55,15 @@ std::size_t count_in(const Tally& tally, const std::set<std::uint32_t>& messages
 
 }  // namespace
 
+/// People write `*`, `{}` or `{id}` for whatever varies in a name.
+bool EffectCounter::is_named_by_user(const std::string& place) const {
+    const auto with_stars = [](const std::string& name) {
+        return replaced(replaced(name, "{id}", "*"), "{}", "*");
+    };
+    return setup_.effects_in && (place == *setup_.effects_in ||
+                                 with_stars(place) == with_stars(place_name(*setup_.effects_in)));
+}
+
 EffectCounter::Places EffectCounter::candidates(const Tallies& tallies, Names names) const {
     std::set<EffectPlace> all;
     for (const auto& [input, messages] : inputs_)
@@ -70,8 +77,7 @@ EffectCounter::Places EffectCounter::candidates_for(const Group& messages, const
     std::size_t most = 0;
     for (const auto& [place, tally] : tallies) {
         const bool is_queue = queues_.contains(masked(place.name));
-        if (setup_.effects_in ? place.name != *setup_.effects_in : tally.expires || is_queue)
-            continue;
+        if (setup_.effects_in ? !is_named_by_user(place.name) : tally.expires || is_queue) continue;
         if (count_in(tally, messages) > 0) places.push_back(place);
         most = std::max(most, count_in(tally, messages));
     }
@@ -103,7 +109,8 @@ bool EffectCounter::needs_single_messages(const Record& first) {
         total_.emplace();
     if (total_) return true;
     return expected_.size() > 1 && setup_.effects_in &&
-           calls_without_key().contains(*setup_.effects_in);
+           std::ranges::any_of(calls_without_key(),
+                               [&](const std::string& name) { return is_named_by_user(name); });
 }
 
 std::set<std::string> EffectCounter::calls_without_key() {
@@ -113,7 +120,7 @@ std::set<std::string> EffectCounter::calls_without_key() {
             if (place.kind != model::Place::Kind::calls) continue;
             Tallies tallies;
             counter_.count({place}, keys_, tallies);
-            if (tallies.empty()) names.insert(without_path_ids(place.name));
+            if (tallies.empty()) names.insert(place_name(place.name));
         }
     return names;
 }
@@ -133,12 +140,9 @@ void EffectCounter::choose(Record& first) {
     if (!command_ && !pattern_) chosen_ = candidates(tallies);
     if (!command_ && !pattern_)
         for (const EffectPlace& place : candidates(tallies, Names::ignored))
-            if (std::ranges::count(chosen_, place) == 0) {
-                Watched& watched = watched_[place];
-                watched.has_all = count_in(tallies.at(place), expected_) == expected_.size();
-                for (const auto& [message, times] : tallies.at(place).effects)
-                    if (expected_.contains(message)) watched.most = std::max(watched.most, times);
-            }
+            if (std::ranges::count(chosen_, place) == 0 && is_for_failures(place.name) &&
+                count_in(tallies.at(place), expected_) == expected_.size())
+                places_of_failures_.insert(place.name);
     for (const EffectPlace& place : chosen_) {
         const Tally& tally = tallies.at(place);
         // A counter that is set may hold an amount or a time, and not a number of effects.
@@ -182,13 +186,6 @@ void EffectCounter::choose_last_value(Record& first) {
     follow_last_value(first);
 }
 
-std::set<std::string> EffectCounter::places_of_failures() const {
-    std::set<std::string> names;
-    for (const auto& [place, watched] : watched_)
-        if (watched.has_all && is_for_failures(place.name)) names.insert(place.name);
-    return names;
-}
-
 void EffectCounter::find_optional_places(const Tallies& tallies) {
     for (const auto& [input, messages] : inputs_) {
         const Places own = candidates_for(messages, tallies, Names::count);
@@ -198,23 +195,6 @@ void EffectCounter::find_optional_places(const Tallies& tallies) {
         if (required.empty()) required = own;
         for (const EffectPlace& place : chosen_)
             if (std::ranges::count(required, place) == 0) optional_.emplace(place, input);
-    }
-}
-
-void EffectCounter::compare_watched(const Tallies& tallies, Record& record) {
-    disputed_.clear();
-    std::erase_if(record.assumptions,
-                  [](const Assumption& each) { return each.seen.starts_with(disputed_words); });
-    for (const auto& [place, watched] : watched_) {
-        const Effects shown = tallies.contains(place) ? tallies.at(place).effects : Effects();
-        for (const std::uint32_t message : expected_)
-            if (shown.contains(message) ? shown.at(message) > watched.most
-                                        : watched.has_all && record.effects.contains(message))
-                disputed_.insert(place);
-        auto question = best_effort_for(place, setup_.claims);
-        if (!question || disputed_.erase(place) == 0) continue;
-        question->seen = fmt::format("{} {}", disputed_words, text(place));
-        record.assumptions.insert(std::move(*question));
     }
 }
 
@@ -242,6 +222,8 @@ void EffectCounter::refuse_ambiguity(const Tallies& tallies, const Places& place
 }
 
 void EffectCounter::list_unchecked(const Tallies& tallies) {
+    // All writes of a single worker are compared with its baseline.
+    if (!setup_.is_application()) return;
     Places others;
     for (const auto& [place, tally] : tallies)
         if (count_in(tally, expected_) > 0 && !queues_.contains(masked(place.name)) &&
@@ -254,10 +236,10 @@ void EffectCounter::list_unchecked(const Tallies& tallies) {
         if (tally.has_several_amounts && std::ranges::count(chosen_, place) > 0)
             unchecked_.push_back(
                 fmt::format("whether only some of a message's increments of '{}' are repeated or "
-                            "lost (test an application with --service)",
+                            "lost (leave out --effects-in)",
                             place.name));
     for (const std::string& name : calls_without_key())
-        if (name != setup_.effects_in)
+        if (!is_named_by_user(name))
             unchecked_.push_back(
                 fmt::format("effects of the calls '{0}', which name no message (use --effects-in "
                             "'{0}' in a second run)",

@@ -40,11 +40,20 @@ std::vector<std::string> lines_of(std::string_view text) {
     return lines;
 }
 
+std::vector<MessageTemplate> templates_of(const Setup& setup) {
+    std::vector<MessageTemplate> templates = {MessageTemplate(setup.message, setup.key)};
+    for (const std::string& input : setup.inputs) templates.push_back(input_template(input));
+    return templates;
+}
+
 }  // namespace
 
 EffectCounter::EffectCounter(Setup setup, std::optional<ShellCommand> command,
                              std::vector<model::Server*> servers)
-    : setup_(std::move(setup)), command_(std::move(command)), servers_(std::move(servers)) {
+    : setup_(std::move(setup)),
+      command_(std::move(command)),
+      servers_(std::move(servers)),
+      counter_(templates_of(setup_)) {
     if (setup_.effects_output) pattern_ = compile_pattern(*setup_.effects_output);
     if (setup_.effects_in) setup_.effects_in = without_path_ids(*setup_.effects_in);
     // Questions and --ignore write the same keys as `Redis paid:*`.
@@ -89,7 +98,6 @@ void EffectCounter::next_trial() {
     inputs_.clear();
     output_lines_.clear();
     expired_.clear();
-    disputed_.clear();
     last_value_.next_trial();
 }
 
@@ -176,7 +184,6 @@ std::string EffectCounter::count_again(Record& record) {
     if (!command_ && !pattern_) {
         const Tallies tallies = tally_places();
         fill_in(tallies, is_chosen_ ? chosen_ : candidates(tallies), record);
-        compare_watched(tallies, record);
         follow_last_value(record);
         return {};
     }
@@ -224,8 +231,8 @@ Tallies EffectCounter::tally_places() {
         if (expected_.size() != 1 || !setup_.effects_in) continue;
         // With a single message, calls that show no key can only be about that message.
         for (const model::Place& place : places) {
-            const EffectPlace name = {EffectPlace::Kind::call, without_path_ids(place.name)};
-            if (place.kind == model::Place::Kind::calls && name.name == setup_.effects_in &&
+            const EffectPlace name = {EffectPlace::Kind::call, place_name(place.name)};
+            if (place.kind == model::Place::Kind::calls && is_named_by_user(name.name) &&
                 !tallies.contains(name))
                 tallies[name].effects[*expected_.begin()] =
                     static_cast<std::uint32_t>(place.items.size());

@@ -72,28 +72,22 @@ public:
 
     /// Where effects are counted: `the stream 'done'`.
     std::string source() const;
-    /// Sentences about places that may show effects and are not checked.
+    /// Sentences about an application's places that may show effects and are not checked.
     const std::vector<std::string>& unchecked() const { return unchecked_; }
-    /// Places that were left out because of their name, and that showed a duplicate or a loss at
-    /// the last count.
-    const std::set<EffectPlace>& disputed() const { return disputed_; }
+    /// See `PlaceCounter::place_name`.
+    std::string place_name(std::string name) const { return counter_.place_name(std::move(name)); }
     const std::vector<EffectPlace>& chosen() const { return chosen_; }
     /// The keys whose last value is the effect.
     std::set<std::string> overwritten() const {
         return overwrites_ ? overwritten_ : std::set<std::string>();
     }
     /// The places that are named like failures, and that got every message of the first trial.
-    std::set<std::string> places_of_failures() const;
+    const std::set<std::string>& places_of_failures() const { return places_of_failures_; }
 
 private:
     using Places = std::vector<EffectPlace>;
     using Group = std::set<std::uint32_t>;
     enum class Names : std::uint8_t { count, ignored };
-    /// What the first trial showed in a place that was left out only because of its name.
-    struct Watched {
-        std::uint32_t most = 0;
-        bool has_all = false;
-    };
 
     std::vector<std::string> new_lines() const;
     void run_command(const std::function<void()>& attend);
@@ -107,7 +101,7 @@ private:
     Places candidates(const Tallies& tallies, Names names = Names::count) const;
     Places candidates_for(const Group& messages, const Tallies& tallies, Names names) const;
     void find_optional_places(const Tallies& tallies);
-    void compare_watched(const Tallies& tallies, Record& record);
+    bool is_named_by_user(const std::string& place) const;
     void fill_in(const Tallies& tallies, const Places& places, Record& record);
     void refuse_ambiguity(const Tallies& tallies, const Places& places) const;
     void list_unchecked(const Tallies& tallies);
@@ -139,8 +133,7 @@ private:
     std::set<std::pair<EffectPlace, std::size_t>> optional_;
     /// What one effect adds to a counter, or 0 if its value is not a count.
     std::map<EffectPlace, std::uint32_t> units_;
-    std::map<EffectPlace, Watched> watched_;
-    std::set<EffectPlace> disputed_;
+    std::set<std::string> places_of_failures_;
     std::vector<std::string> unchecked_;
     bool shows_order_ = true;
     std::string shared_word_;

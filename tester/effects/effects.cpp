@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <charconv>
+#include <set>
 #include <span>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "tester/effects/increments.h"
+#include "tester/messages/call_names.h"
 #include "tester/messages/decoding.h"
 #include "tester/messages/request_history.h"
 
@@ -51,6 +53,32 @@ std::uint32_t times_in_own(const model::Place& place) {
     return repeats ? static_cast<std::uint32_t>(place.items.size()) : 1;
 }
 
+/// Each message counts once for each URL that it has replaced. Only what a URL holds at the end can
+/// be out of order, so its last message comes last, and the others in their own order before it.
+std::multimap<std::uint64_t, std::uint32_t> contents_of(const model::Place& place,
+                                                        const std::vector<std::string>& keys) {
+    struct Url {
+        std::uint64_t first_call = 0;
+        std::set<std::uint32_t> messages = {};
+        EffectOrder last = {};
+    };
+    std::map<std::string, Url> urls;
+    for (const model::Item& call : place.items) {
+        // The text of a call begins with its target.
+        Url& url = urls.try_emplace(call.text.substr(0, call.text.find('\n')), Url{call.sequence})
+                       .first->second;
+        url.last = mentioned_in(call.text, keys);
+        url.messages.insert_range(url.last);
+    }
+    std::multimap<std::uint64_t, std::uint32_t> all;
+    for (const auto& [target, url] : urls) {
+        for (const std::uint32_t message : url.messages)
+            if (!std::ranges::contains(url.last, message)) all.emplace(url.first_call, message);
+        for (const std::uint32_t message : url.last) all.emplace(url.first_call, message);
+    }
+    return all;
+}
+
 }  // namespace
 
 Tally tally_lines(const std::vector<std::string>& lines, const std::vector<std::string>& keys) {
@@ -76,6 +104,13 @@ std::string text(const EffectPlace& place) {
     return place.name;
 }
 
+std::string PlaceCounter::place_name(std::string name) const {
+    if (path_start(name) == std::string::npos)
+        for (const std::string& id : ids_in(name)) name = replaced(name, id, "{id}");
+    for (const MessageTemplate& each : templates_) name = each.without_other_words(std::move(name));
+    return without_path_ids(name);
+}
+
 void PlaceCounter::count(const std::vector<model::Place>& places,
                          const std::vector<std::string>& keys, Tallies& tallies,
                          const Increments* increments) {
@@ -85,7 +120,8 @@ void PlaceCounter::count(const std::vector<model::Place>& places,
         const EffectOrder owners = mentioned_in(place.name, keys);
         for (const std::uint32_t owner : owners)
             name.name = with_placeholder(std::move(name.name), keys[owner - 1]);
-        name.name = without_path_ids(name.name);
+        if (!owners.empty() || name.kind == EffectPlace::Kind::call)
+            name.name = place_name(name.name);
         const auto add = [&](std::uint32_t message, std::uint32_t times) {
             if (times == 0) return;
             tallies[name].effects[message] += times;
@@ -107,6 +143,13 @@ void PlaceCounter::count(const std::vector<model::Place>& places,
         }
         // A value such as `last_order` is overwritten, so it shows no effect.
         if (is_value) continue;
+        if (name.kind == EffectPlace::Kind::call && replaces_content(place.name)) {
+            for (const auto& [sequence, message] : contents_of(place, keys)) {
+                add(message, 1);
+                sequences[name].emplace(sequence, message);
+            }
+            continue;
+        }
         for (const model::Item& item : place.items)
             for (const std::uint32_t message : mentioned_in(item.text, keys)) {
                 add(message, place.kind == model::Place::Kind::map ? times_in_counter(item) : 1);

@@ -10,6 +10,7 @@
 
 #include "model/protocol.h"
 #include "tester/history/record.h"
+#include "tester/messages/message_template.h"
 
 namespace redeliver::tester {
 
@@ -47,6 +48,12 @@ using Tallies = std::map<EffectPlace, Tally>;
 /// Counts effects in the places of the servers, again and again.
 class PlaceCounter {
 public:
+    /// Names keep their ids unless these are the templates of the messages.
+    explicit PlaceCounter(std::vector<MessageTemplate> templates = {})
+        : templates_(std::move(templates)) {}
+
+    /// The name that a key or a URL has in all trials. It must have `{}` for the message's key.
+    std::string place_name(std::string name) const;
     /// Adds every place that mentions a key to `tallies`.
     void count(const std::vector<model::Place>& places, const std::vector<std::string>& keys,
                Tallies& tallies, const Increments* increments = nullptr);
@@ -60,6 +67,7 @@ private:
 
     std::optional<EffectOrder> order_of_list(const std::string& name, EffectOrder items);
 
+    std::vector<MessageTemplate> templates_;
     std::map<std::string, ListGrowth> lists_;
 };
 

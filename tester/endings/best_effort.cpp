@@ -119,6 +119,10 @@ std::optional<Assumption> best_effort_answer(const UserAnswers& answers, const s
     return wide_answer(answers, place, false) ? std::nullopt : wide_answer(answers, place, true);
 }
 
+bool denies_best_effort(const UserAnswers& answers, const std::string& place) {
+    return wide_answer(answers, place, false).has_value();
+}
+
 std::optional<Assumption> best_effort_question(const UserAnswers& answers,
                                                const std::string& place) {
     if (auto answer = best_effort_answer(answers, place)) return answer;

@@ -24,7 +24,8 @@ bool is_named_like_bookkeeping(const std::string& place);
 
 /// The yes that covers this place. Its subject is a pattern, as in --ignore.
 std::optional<Assumption> best_effort_answer(const UserAnswers& answers, const std::string& place);
-/// The same, or else the answer to ask for, if the name suggests it and no answer denies it.
+bool denies_best_effort(const UserAnswers& answers, const std::string& place);
+/// The yes, or else the answer to ask for, if the name suggests it and no answer denies it.
 std::optional<Assumption> best_effort_question(const UserAnswers& answers,
                                                const std::string& place);
 

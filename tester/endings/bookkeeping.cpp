@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 
 #include "scenarios/json/printable.h"
+#include "tester/endings/attempt_records.h"
+#include "tester/endings/measured_durations.h"
 #include "tester/endings/repeated_calls.h"
 #include "tester/messages/request_history.h"
 
@@ -64,6 +66,10 @@ bool has_risen(const Cell* usual, const Cell* found, std::size_t most) {
     if (!from || !to || *from < 0) return false;
     const Number rise = *to - *from;
     return rise >= 1 && rise == std::floor(rise) && rise <= static_cast<Number>(most);
+}
+
+std::string more_rows_text(std::size_t count) {
+    return fmt::format("has {} more row{} than in the baseline", count, count > 1 ? "s" : "");
 }
 
 std::string short_text(const Cell* cell) {
@@ -154,6 +160,12 @@ std::optional<Explanation> Bookkeeping::of_cell(const RowPattern* pattern, const
     if ((!usual || is_time_stamp(*usual)) && (!found || is_time_stamp(*found)))
         return Explanation{
             .rules = {{Rule::time_stamp, fmt::format("{}.{}", change.place, column)}}};
+    // The baselines run with a clock that stands, so what they measure is 0 or varies.
+    if (usual && found && is_named_like(column, "duration latency elapsed took") &&
+        (!wanted->is_exact() || number_in(usual->value) == 0) && may_be_measured_number(*usual) &&
+        may_be_measured_number(*found) && found->additions <= std::max(usual->additions, 1))
+        return Explanation{
+            .rules = {{Rule::measured_duration, fmt::format("{}.{}", change.place, column)}}};
     // One request is refused beside another that succeeds, and a rate limit counts both.
     if (pattern && circumstances_.has_failed && has_risen(usual, found, 1) &&
         is_expiring_counter(change.place))
@@ -198,6 +210,27 @@ std::optional<Explanation> Bookkeeping::of_row(const RowPattern& pattern,
     return all;
 }
 
+std::optional<Explanation> Bookkeeping::of_later_attempt(const RowPattern& pattern,
+                                                         const Change& change) const {
+    if (!pattern.is_for(change)) return {};
+    Explanation all;
+    for (const std::string& column : pattern.differing_columns(change)) {
+        const bool is_number_of_attempt =
+            pattern.cells.contains(column) && change.cells.contains(column) &&
+            has_risen(&pattern.cells.at(column).example(), &change.cells.at(column),
+                      circumstances_.extra_attempts);
+        if (!is_number_of_attempt && !all.add(of_cell(&pattern, change, column))) return {};
+    }
+    return all;
+}
+
+std::optional<Explanation> Bookkeeping::of_attempt_rows(const std::string& table,
+                                                        std::size_t count) const {
+    if (count > circumstances_.extra_attempts) return {};
+    return assume(Claim::row_per_attempt, {.table = table, .is_likely = true},
+                  more_rows_text(count));
+}
+
 std::optional<Explanation> Bookkeeping::of_missing(const RowPattern& pattern) const {
     // If the request does nothing else, the time stamp is its work.
     if (!only_stamps(pattern) || std::ranges::all_of(reference_.required(), only_stamps)) return {};
@@ -207,22 +240,20 @@ std::optional<Explanation> Bookkeeping::of_missing(const RowPattern& pattern) co
 std::optional<Explanation> Bookkeeping::of_extra(const Change& change, std::size_t count) const {
     if (change.kind == Write::Kind::call) return of_repeated_call(change);
     if (auto cells = of_all_cells(change)) return cells;
-    return of_new_row(
-        change, count,
-        fmt::format("has {} more row{} than in the baseline", count, count > 1 ? "s" : ""));
+    return of_new_row(change, count, more_rows_text(count));
 }
 
 std::optional<Explanation> Bookkeeping::of_repeated_call(const Change& change) const {
     if (circumstances_.answers == nullptr) return {};
     const Write& call = trial_.writes[change.writes.front()];
-    for (const Write& other : trial_.writes) {
-        if (&other == &call || other.place != call.place || other.after != call.after) continue;
-        const UserAnswers& answers = *circumstances_.answers;
-        if (const std::string header = assumed_key_header(other.headers, call.headers, answers);
-            !header.empty())
-            return Explanation{.assumptions = {assume_key_header(call.place, header, answers)}};
-    }
-    return {};
+    const double began = seconds_since_1970(trial_.began);
+    std::vector<const Write*> copies;
+    for (const Write& each : trial_.writes)
+        if (is_copy_of(each, call, seconds_since_1970(trial_.ended) - began, began))
+            copies.push_back(&each);
+    if (copies.size() < 2) return {};
+    const auto key = assumed_key(copies, reference_.call_ids(), *circumstances_.answers);
+    return key ? std::optional(Explanation{.assumptions = {*key}}) : std::nullopt;
 }
 
 /// Redis adds a counter when it is first incremented, so a new key there is like an update.
@@ -243,8 +274,9 @@ std::optional<Explanation> Bookkeeping::of_all_cells(const Change& change) const
 
 std::optional<Explanation> Bookkeeping::of_new_row(const Change& change, std::size_t count,
                                                    const std::string& seen) const {
-    if (change.operation != Operation::insert || is_sent(change) || is_work(change.place))
-        return {};
+    if (change.operation != Operation::insert || is_sent(change)) return {};
+    // A login may write nothing but its session.
+    if (is_work(change.place) && !is_session(change.place)) return {};
     if (auto log = assume(
             Claim::is_log,
             {.table = change.place, .is_likely = looks_like_log_entry(reference_, change)}, seen))
@@ -307,7 +339,7 @@ std::optional<Explanation> Bookkeeping::of_leftover(
     const auto is_finished = [&](const RowPattern& row) { return row.matches(change); };
     // 3. `cancelled_at` ends a row, and `reminded_at`, which looks the same, does not.
     const bool is_likely = std::ranges::any_of(change.cells, is_part) ||
-                           !final_state(change).empty() ||
+                           !final_state(change).empty() || is_finished_job(reference_, change) ||
                            (std::ranges::any_of(change.cells, has_run_out) &&
                             std::ranges::none_of(reference_.required(), is_finished));
     return assume(Claim::may_remain, {.table = change.place, .is_likely = is_likely}, seen);

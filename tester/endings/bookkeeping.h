@@ -35,6 +35,11 @@ public:
     std::optional<Explanation> of_missing(const RowPattern& pattern) const;
     /// One of `count` changes that a table has beyond the baseline's.
     std::optional<Explanation> of_extra(const Change& change, std::size_t count) const;
+    /// The row of an attempt that has succeeded, and that only has a higher number than `pattern`.
+    std::optional<Explanation> of_later_attempt(const RowPattern& pattern,
+                                                const Change& change) const;
+    /// `count` rows that a table has beyond the baseline's, although the work was done once.
+    std::optional<Explanation> of_attempt_rows(const std::string& table, std::size_t count) const;
     /// All that a failed request has left behind.
     std::optional<Explanation> of_leftovers(const std::vector<const Change*>& changes) const;
 

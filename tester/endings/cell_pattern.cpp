@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "tester/endings/measured_durations.h"
 #include "tester/messages/request_history.h"
 
 namespace redeliver::tester {
@@ -32,6 +33,11 @@ std::string deadline_text(double ahead) {
                                 : ahead >= one_hour ? std::pair(one_hour, 'h')
                                                     : std::pair(one_minute, 'm');
     return fmt::format("<time+~{:.0f}{}>", ahead / unit, letter);
+}
+
+/// Whether the cell's time is later than its write, on the services' clock and on the machine's.
+bool is_ahead(const Cell& cell, double margin) {
+    return time_of(cell) > std::max(cell.span.to, cell.machine_span.to) + margin;
 }
 
 /// The values of a sequence rise from trial to trial, mostly by the same step.
@@ -72,6 +78,7 @@ CellPattern::CellPattern(const std::vector<const Cell*>& samples) : example_(*sa
     const bool is_serial =
         (example_.is_new_key || example_.origin == Origin::generated) && number_in(example_.value);
     is_constant_ = samples.size() > 1 && agree_on(&Cell::value) && !is_serial;
+    has_duration_ = has_measured_duration(example_);
     if (learn_parents(samples)) return;
     if (learn_time(samples) || (!is_serial && learn_number(samples))) return;
     if (!is_constant_ || (!time_of(example_) && mentions_today(example_.value, example_.span.from)))
@@ -119,6 +126,8 @@ bool CellPattern::learn_time(const std::vector<const Cell*>& samples) {
     form_ = samples.size() > 1 && !is_fixed && nearest > delay + 2 * one_minute ? Form::deadline
                                                                                 : Form::time;
     const double margin = std::max({unit, furthest - nearest, nearest / 4});
+    is_stamp_ = samples.size() > 1 && unit == one_minute &&
+                std::ranges::all_of(samples, [](const Cell* cell) { return !is_ahead(*cell, 1); });
     low_ = nearest - delay - margin;
     high_ = furthest + margin;
     return true;
@@ -170,6 +179,15 @@ void CellPattern::learn_text(const std::vector<const Cell*>& samples) {
 }
 
 bool CellPattern::matches(const Cell& cell) const {
+    if (fits(cell)) return true;
+    const auto value = has_duration_ ? with_usual_durations(cell, example_) : std::nullopt;
+    if (!value) return false;
+    Cell usual = cell;
+    usual.value = *value;
+    return fits(usual);
+}
+
+bool CellPattern::fits(const Cell& cell) const {
     if (is_constant_ && cell.value == example_.value) return true;
     const bool is_added_as_often = cell.additions <= std::max(most_additions_, 1) &&
                                    (cell.additions >= fewest_additions_ || fewest_additions_ < 2);
@@ -177,7 +195,7 @@ bool CellPattern::matches(const Cell& cell) const {
     case Form::value: return false;
     case Form::parent:
         return std::ranges::find_first_of(cell.parents, example_.parents) != cell.parents.end();
-    case Form::time: return time_of(cell).has_value();
+    case Form::time: return time_of(cell) && !(is_stamp_ && is_ahead(cell, 2 * one_minute));
     case Form::deadline: {
         const TimeSpan span = follows_machine_ ? cell.machine_span : cell.span;
         const auto time = time_of(cell);
@@ -237,7 +255,8 @@ std::string CellPattern::text_of(const Cell& cell) const {
     if ((form_ == Form::size || form_ == Form::text) && cell.additions != example_.additions &&
         !is_blank(cell.value))
         return fmt::format("<added {} times>", cell.additions);
-    if (const auto time = time_of(cell); time && form_ == Form::deadline)
+    if (const auto time = time_of(cell);
+        time && (form_ == Form::deadline || (is_stamp_ && is_ahead(cell, 2 * one_minute))))
         return deadline_text(*time - (follows_machine_ ? cell.machine_span : cell.span).from);
     if (form_ == Form::value && time_of(cell) && time_of(example_)) return cell.value;
     if (form_ == Form::parent && cell.parent.empty() && !is_blank(cell.value))

@@ -35,6 +35,7 @@ public:
 private:
     enum class Form : std::uint8_t { value, parent, time, deadline, increment, size, text };
 
+    bool fits(const Cell& cell) const;
     bool learn_parents(const std::vector<const Cell*>& samples);
     bool learn_time(const std::vector<const Cell*>& samples);
     bool learn_number(const std::vector<const Cell*>& samples);
@@ -53,6 +54,9 @@ private:
     int most_additions_ = 0;
     int fewest_additions_ = 0;
     bool is_unstable_ = false;
+    bool has_duration_ = false;
+    /// All samples are stamps of the time of their write.
+    bool is_stamp_ = false;
 };
 
 /// The new number less the old one. Nothing for a time, or the key of another row.

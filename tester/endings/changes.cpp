@@ -11,6 +11,7 @@
 #include "tester/endings/job_libraries.h"
 #include "tester/endings/parents.h"
 #include "tester/endings/values.h"
+#include "tester/messages/call_names.h"
 #include "tester/messages/request_history.h"
 
 namespace redeliver::tester {
@@ -143,6 +144,17 @@ std::vector<std::size_t> first_writes(const std::vector<Write>& writes) {
     return firsts;
 }
 
+std::set<std::size_t> replaced_calls(const std::vector<Write>& writes,
+                                     const std::vector<bool>& counts) {
+    std::set<std::size_t> replaced;
+    std::set<std::string> urls;
+    for (std::size_t i = writes.size(); i-- > 0;)
+        if (counts[i] && writes[i].kind == Write::Kind::call && replaces_content(writes[i].place) &&
+            !urls.insert(url_of(writes[i])).second)
+            replaced.insert(i);
+    return replaced;
+}
+
 std::vector<std::string> changed_columns(const Write& write) {
     std::set<std::string> columns;
     for (const std::optional<Row>* const row : {&write.before, &write.after})
@@ -213,6 +225,7 @@ std::vector<Change> net_changes(const TrialWrites& trial, const std::vector<bool
         // The statement that finishes a job looks like background if recurring jobs use it too.
         if (counts[i] || (counts[firsts[i]] && library_of(roles, trial.writes[i].place)))
             rows[firsts[i]].push_back(i);
+    for (const std::size_t position : replaced_calls(trial.writes, counts)) rows.erase(position);
     std::vector<Change> changes;
     std::set<std::pair<std::string, std::optional<Row>>> messages;
     for (const auto& [first, positions] : rows) {

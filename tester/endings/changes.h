@@ -92,6 +92,9 @@ const Column& declared(const Write& write, const std::string& column);
 
 /// For each write, the position of the first write to the same row.
 std::vector<std::size_t> first_writes(const std::vector<Write>& writes);
+/// The positions of the PUT and DELETE calls whose URL has got other content later.
+std::set<std::size_t> replaced_calls(const std::vector<Write>& writes,
+                                     const std::vector<bool>& counts);
 std::vector<std::string> changed_columns(const Write& write);
 
 /// What the writes at these positions do to their one row, as if no other had come between them.

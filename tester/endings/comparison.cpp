@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/ensure.h"
+#include "tester/endings/attempt_records.h"
 #include "tester/endings/bookkeeping.h"
 #include "tester/endings/job_libraries.h"
 #include "tester/endings/matching.h"
@@ -61,6 +62,7 @@ public:
         }
         leave_out_best_effort();
         if (circumstances_.has_failed || circumstances_.was_retried) excuse_failed_attempt();
+        excuse_attempt_records();
         for (auto& [name, table] : tables_) {
             for (const Change* const change : table.found)
                 result_.changes.push_back(shown(*change));
@@ -254,6 +256,50 @@ private:
         for (auto& [name, table] : tables_) table.extra.clear();
     }
 
+    /// The rows of failed attempts, or finished jobs, beside the baseline's rows.
+    std::optional<Explanation> explain_attempts(const std::string& name, const Table& table) const {
+        std::vector<const Change*> others = table.extra;
+        const std::size_t records = std::erase_if(others, [&](const Change* change) {
+            return records_failure(reference_, *change) || is_finished_job(reference_, *change);
+        });
+        // If every copy has a mark of failure, then that is a note on the work itself.
+        const auto unmarked = std::ranges::count_if(table.found, [&](const Change* change) {
+            return !records_failure(reference_, *change);
+        });
+        if (records == 0 || others.size() != table.missing.size() ||
+            unmarked < std::ssize(table.wanted))
+            return {};
+        std::optional<Explanation> all = bookkeeping_.of_attempt_rows(name, records);
+        for (std::size_t i = 0; all && i < others.size(); ++i)
+            if (!all->add(bookkeeping_.of_later_attempt(*table.missing[i], *others[i]))) return {};
+        return all;
+    }
+
+    /// The work itself was done once, so all that differs records attempts, or belongs to such a
+    /// record.
+    void excuse_attempt_records() {
+        Explanation all;
+        std::set<std::string> recording;
+        for (const auto& [name, table] : tables_)
+            if (all.add(explain_attempts(name, table))) recording.insert(name);
+        if (recording.empty()) return;
+        const auto is_part = [&](const Change* change) {
+            return refers_to(recording, *change, trial_.writes[change->writes.front()]);
+        };
+        for (const auto& [name, table] : tables_) {
+            if (recording.contains(name) || (table.missing.empty() && table.extra.empty()))
+                continue;
+            if (!table.missing.empty() || !std::ranges::all_of(table.extra, is_part) ||
+                !all.add(bookkeeping_.of_attempt_rows(name, table.extra.size())))
+                return;
+        }
+        explained_.add(std::move(all));
+        for (auto& [name, table] : tables_) {
+            table.missing.clear();
+            table.extra.clear();
+        }
+    }
+
     void excuse_failed_request() {
         if (result_.differences.empty() || circumstances_.has_success) return;
         std::optional<Explanation> leftovers = bookkeeping_.of_leftovers(all_of(&Table::found));
@@ -418,6 +464,9 @@ void account_for_writes(const Reference& reference, const TrialWrites& trial,
             if (const std::string name = write.place + "." + column; is_ignored(ignored, name))
                 excuse(result, Rule::ignored, name);
     }
+    for (const std::size_t position : replaced_calls(trial.writes, counts))
+        if (rows.erase(position) > 0)
+            excuse(result, Rule::replaced_content, trial.writes[position].place);
     for (const Change& change : changes) rows.erase(firsts[change.writes.front()]);
     for (const auto& [first, positions] : rows) {
         // The writes have left their row as it was.

@@ -5,6 +5,7 @@
 
 #include "tester/endings/best_effort.h"
 #include "tester/endings/job_libraries.h"
+#include "tester/endings/values.h"
 
 namespace redeliver::tester {
 namespace {
@@ -39,6 +40,22 @@ std::set<std::string> queue_entries_of(const Reference& reference) {
     return shapes;
 }
 
+/// Whether the write gives its row a time that is still to come, as an earlier attempt has done to
+/// a row that has changed again since.
+bool waits_as_before(const TrialWrites& trial, std::size_t position, std::size_t last_fault) {
+    const double end = seconds_since_1970(trial.ended);
+    const auto is_ahead = [&](const auto& cell) { return time_in(cell.second, end) > end; };
+    const Write& last = trial.writes[position];
+    if (!last.after || std::ranges::none_of(*last.after, is_ahead)) return false;
+    const std::string shape = shape_of_write(trial, position);
+    for (const auto& [first, positions] : writes_by_row(trial))
+        for (const std::size_t each : positions)
+            if (each != positions.back() && trial.writes[each].place == last.place &&
+                trial.writes[each].step < last_fault && shape_of_write(trial, each) == shape)
+                return true;
+    return false;
+}
+
 }  // namespace
 
 FailedJob failed_job_in(const Reference& reference, const TrialWrites& trial,
@@ -61,11 +78,13 @@ FailedJob failed_job_in(const Reference& reference, const TrialWrites& trial,
         if (!write.after || logs.contains(write.place)) continue;
         // A broker moves a message to its dead-letter queue without any step.
         const bool is_later = write.step >= last_fault || write.kind == Write::Kind::message;
-        if (is_later && !usual.contains(shape_of_write(trial, last)))
+        if (is_later && !usual.contains(shape_of_write(trial, last))) {
             job.marked_in.insert(write.place);
-        else if (!trial.writes[first].before &&
-                 queue_entries.contains(shape_of_write(trial, first)))
+            job.is_retried |= waits_as_before(trial, last, last_fault);
+        } else if (!trial.writes[first].before &&
+                   queue_entries.contains(shape_of_write(trial, first))) {
             job.awaited_in.insert(write.place);
+        }
     }
     return job;
 }

@@ -16,6 +16,8 @@ struct FailedJob {
     std::set<std::string> marked_in = {};
     /// Places that still hold a row whose removal, in the baseline, comes before further work.
     std::set<std::string> awaited_in = {};
+    /// Its mark only holds it until its next attempt, as it did before.
+    bool is_retried = false;
 };
 
 /// `last_fault` is on the scale of `Write::step`.

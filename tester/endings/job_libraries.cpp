@@ -2,7 +2,12 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "tester/endings/values.h"
 
 namespace redeliver::tester {
@@ -86,10 +91,31 @@ const std::vector<JobLibrary>& every_job_library() {
          .signs = {"huey_*", "huey_task", "huey_schedule", "huey_kv"},
          .storage = {"huey_task", "huey_schedule", "huey_kv", "huey_counter"},
          .jobs = {"huey_task", "huey_schedule"}},
+        // In SQLite its tables have common names, so each is known by its columns.
+        {.name = "Huey",
+         .signs = {"kv(key,queue,value)"},
+         .storage = {"kv"},
+         .jobs = {},
+         .signs_needed = 1},
+        {.name = "Huey",
+         .signs = {"counter(key,queue,value)"},
+         .storage = {"counter"},
+         .jobs = {},
+         .signs_needed = 1},
+        {.name = "Huey",
+         .signs = {"task(data,id,priority,queue)"},
+         .storage = {"task"},
+         .jobs = {"task"},
+         .signs_needed = 1},
+        {.name = "Huey",
+         .signs = {"schedule(data,id,queue,timestamp)"},
+         .storage = {"schedule"},
+         .jobs = {"schedule"},
+         .signs_needed = 1},
         {.name = "pg-boss",
          .signs = {"pgboss.*", "pgboss.j*", "pgboss.version", "pgboss.queue"},
          .storage = {"pgboss.*"},
-         .jobs = {"pgboss.j*"},
+         .jobs = {"pgboss.job", "pgboss.job_common", "pgboss.j[0-9a-f]*"},
          .state = "state",
          .final_states = {"completed", "cancelled", "failed", "expired"}},
         {.name = "Procrastinate",
@@ -204,7 +230,10 @@ void recognise_libraries(const std::vector<const TrialWrites*>& trials,
     std::set<std::string> places;
     for (const TrialWrites* const trial : trials) {
         places.insert(trial->temporary_places.begin(), trial->temporary_places.end());
-        for (const Write& write : trial->writes) places.insert(write.place);
+        for (const Write& write : trial->writes)
+            if (places.insert(write.place).second && write.after)
+                places.insert(fmt::format("{}({})", write.place,
+                                          fmt::join(*write.after | std::views::keys, ",")));
     }
     for (const std::string& command : commands)
         places.insert("Redis " + command.substr(command.find(' ') + 1));

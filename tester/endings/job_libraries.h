@@ -15,6 +15,7 @@ struct JobLibrary {
     std::string_view name;
     /// Several of these must match to show that the application uses it. A name that no
     /// application would choose by chance is a sign of its own, besides the layout behind it.
+    /// `kv(key,value)` is a table with exactly these columns.
     IgnoreList signs;
     IgnoreList storage;
     /// The places whose rows are unfinished jobs, unless `state` has one of the `final_states`.

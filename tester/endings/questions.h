@@ -28,6 +28,7 @@ enum class Claim : std::uint8_t {
     may_be_stale,
     real_work,
     idempotency_key,
+    remembers_keys,
     refuses_retries
 };
 
@@ -46,6 +47,8 @@ struct ClaimInfo {
     /// A yes to this makes the claim true.
     std::string_view question = "Is this intended?";
     Tolerated tolerates = {};
+    /// A new accept file has its answer only as a comment, because a wrong yes hides too much.
+    bool needs_reading = false;
 };
 
 std::span<const ClaimInfo> every_claim();

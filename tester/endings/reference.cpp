@@ -115,6 +115,7 @@ Reference::Reference(Evidence evidence)
     for (const auto* const list : {&evidence_.baselines, &evidence_.idle})
         for (const TrialWrites& trial : *list) without_faults.push_back(&trial);
     recognise_libraries(without_faults, evidence_.commands, roles_);
+    for (const TrialWrites& trial : evidence_.baselines) call_ids_.learn(trial.writes);
     using Target = std::pair<std::string, Operation>;
     std::deque<std::vector<Change>> trials;
     std::map<Target, std::vector<Samples>> rows;

@@ -6,6 +6,7 @@
 
 #include "tester/endings/background.h"
 #include "tester/endings/details.h"
+#include "tester/history/call_ids.h"
 
 namespace redeliver::tester {
 
@@ -48,6 +49,7 @@ public:
     const Evidence& evidence() const { return evidence_; }
     const ColumnRoles& roles() const { return roles_; }
     const Details& details() const { return details_; }
+    const CallIds& call_ids() const { return call_ids_; }
     const Background& background() const { return background_; }
     /// Each must match one change of a trial.
     const std::vector<RowPattern>& required() const { return required_; }
@@ -66,6 +68,7 @@ private:
     ColumnRoles roles_;
     Background background_;
     Details details_;
+    CallIds call_ids_;
     std::vector<RowPattern> required_;
     std::vector<RowPattern> optional_;
     std::vector<Link> links_;

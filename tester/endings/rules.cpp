@@ -52,6 +52,15 @@ constexpr std::array rule_table = {
         .sentence =
             "An update from a past time to the current time is no change. One from or to NULL is.",
         .example = "A failed request has set a token's `last_used_at`."},
+    RuleInfo{.rule = Rule::measured_duration,
+             .name = "measured-duration",
+             .sentence = "A duration may differ if it is no longer than its trial, and the "
+                         "baseline's is no longer than the baseline.",
+             .example = "A call takes 14 ms, and 32 seconds after a pause."},
+    RuleInfo{.rule = Rule::replaced_content,
+             .name = "replaced-content",
+             .sentence = "Only the last PUT or DELETE of a URL counts.",
+             .example = "A retry puts `pending` and then `paid` once more."},
     RuleInfo{.rule = Rule::optional_row,
              .name = "optional-row",
              .sentence = "Only some trials without faults have such a row.",

@@ -19,6 +19,8 @@ enum class Rule : std::uint8_t {
     temporary_data,
     varying_value,
     time_stamp,
+    measured_duration,
+    replaced_content,
     optional_row,
     optional_column,
     control,

@@ -22,7 +22,8 @@ TableDifference other_outcomes(std::size_t successes, std::size_t serial_success
 std::string order_text(const Calls& calls) {
     std::string text;
     for (const Call& call : calls)
-        text += fmt::format("{}request {}{}", text.empty() ? "" : " then ", call.request + 1,
+        text += fmt::format("{}{}request {}{}", text.empty() ? "" : " then ",
+                            call.is_late ? "its delayed work then " : "", call.request + 1,
                             call.has_other_key ? " with the other key" : "");
     return text;
 }

@@ -31,7 +31,7 @@ std::size_t time_length(std::string_view text) {
     return std::min(text.find_first_not_of("0123456789:.+-Z", size + 1), text.size());
 }
 
-/// The zone is left out, because it shifts all values of a column alike.
+/// A time without a zone counts as UTC.
 double seconds_of(std::string_view time) {
     const auto part = [&](std::size_t at, std::size_t size = 2) {
         unsigned value = 0;
@@ -40,8 +40,15 @@ double seconds_of(std::string_view time) {
     };
     const std::chrono::sys_days day = std::chrono::year(static_cast<int>(part(0, 4))) /
                                       std::chrono::month(part(5)) / std::chrono::day(part(8));
-    return static_cast<double>(day.time_since_epoch().count()) * seconds_per_day +
-           (part(11) * 3600 + part(14) * 60 + part(17));
+    double seconds = static_cast<double>(day.time_since_epoch().count()) * seconds_per_day +
+                     (part(11) * 3600 + part(14) * 60 + part(17));
+    // `+02`, `+0030` or `-03:30`
+    if (const std::size_t zone = time.find_first_of("+-", date_form.size());
+        zone != std::string_view::npos) {
+        const std::size_t minutes = zone + (time.substr(zone).contains(':') ? 4 : 3);
+        seconds -= (time[zone] == '+' ? 1.0 : -1.0) * (part(zone + 1) * 3600 + part(minutes) * 60);
+    }
+    return seconds;
 }
 
 }  // namespace

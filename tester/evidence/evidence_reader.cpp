@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "scenarios/json/printable.h"
+#include "tester/endings/questions.h"
 #include "tester/evidence/evidence_file.h"
 #include "tester/evidence/evidence_migration.h"
 #include "tester/evidence/members.h"
@@ -228,14 +229,19 @@ private:
 /// What the verdict and the reports rely on.
 void check_trial(const Observation& trial, const Setup& setup, const EvidenceDecoder& in) {
     const Record& record = trial.record;
-    in.expect(record.application.has_value(), "the record of an application");
-    const ApplicationResult& result = trial.result();
-    in.expect(result.writes || !setup.compares_data() || trial.is_undecided() ||
-                  !result.request_failure.empty(),
-              "the trial's writes");
+    in.expect(record.application.has_value() == setup.is_application(),
+              setup.is_application() ? "the record of an application" : "the record of workers");
+    if (const std::optional<ApplicationResult>& result = record.application) {
+        in.expect(result->writes || !setup.compares_data() || trial.is_undecided() ||
+                      !result->request_failure.empty(),
+                  "the trial's writes");
+        in.expect(result->calls.empty() || !result->calls.front().is_rival(), "a first call");
+    }
     for (const Write& write : trial.writes().writes)
-        in.expect(write.before || write.after, "a row in each write");
-    in.expect(result.calls.empty() || !result.calls.front().is_rival(), "a first call");
+        in.expect(write.after || (write.before && write.kind != Write::Kind::call),
+                  "a row in each write");
+    for (const Assumption& each : record.assumptions)
+        in.expect(claim_in(each.claim) != nullptr, "a question that this version knows");
     for (const std::size_t position : record.fault_positions)
         in.expect(position > 0 && position <= record.steps.size(), "faults at the trial's steps");
     const auto has_log = [](const auto& worker) { return worker.log != nullptr; };
@@ -255,7 +261,6 @@ StoredRun read_evidence(std::string_view lines, const std::string& file) {
     migrate(run, header.version);
     const Shard shard = run.shard.value_or(Shard());
     in.expect(shard.index > 0 && shard.index <= shard.count, "a shard that exists");
-    in.expect(run.setup.is_application(), "the options of an application");
     in.expect(!run.campaign.empty() && std::ranges::min(run.campaign) > 0 &&
                   std::ranges::max(run.campaign) <= header.trials,
               "a campaign of trials that are in the file");

@@ -210,8 +210,12 @@ std::set<std::pair<TrialId, std::string>> violations_in(const StoredRun& run,
     for (const TrialId id : run.campaign) {
         const Observation& trial = run.evidence->at(id);
         const Record record = verdicts.assessed(trial.plan, trial.record);
-        for (const Assumption& each : record.application.value().assumptions)
+        for (const Assumption& each : assumptions_in(record))
             all.emplace(id, secrets.masked(each.claim));
+        for (const auto* const writes : {&record.lost_writes, &record.repeated_writes})
+            for (const auto& [message, write] : *writes)
+                all.emplace(id, secrets.masked(write.place));
+        if (!record.application) continue;
         for (const RowDifference& row : ending_in(record).rows)
             if (row.how != RowDifference::How::same) all.emplace(id, secrets.masked(row.table));
     }

@@ -37,12 +37,14 @@ void members(Of<PlannedFault> /*type*/, auto& io, auto& it) {
 void members(Of<Call> /*type*/, auto& io, auto& it) {
     io("request", it.request);
     io("has_other_key", it.has_other_key);
+    io("is_late", it.is_late);
 }
 
 void members(Of<SentCall> /*type*/, auto& io, auto& it) {
     io("call", it.call);
     io("role", it.role);
     io("failure", it.failure);
+    io("meets_timer", it.meets_timer);
 }
 
 void members(Of<TrialPlan> /*type*/, auto& io, auto& it) {
@@ -54,7 +56,9 @@ void members(Of<TrialPlan> /*type*/, auto& io, auto& it) {
     io("messages", it.messages);
     io("workers", it.workers);
     io("is_single", it.is_single);
+    io("is_serial", it.is_serial);
     io("is_probe", it.is_probe);
+    io("idle_for_ms", it.idle_for);
     io("only_waits", it.only_waits);
     io("keeps_horizon", it.keeps_horizon);
     io("awaits_later_timers", it.awaits_later_timers);
@@ -183,6 +187,7 @@ void members(Of<Write> /*type*/, auto& io, auto& it) {
     io("columns", it.columns);
     io.data("headers", it.headers);
     io("process", it.process);
+    io("messages", it.messages);
 }
 
 void members(Of<Answer> /*type*/, auto& io, auto& it) {
@@ -274,6 +279,12 @@ void members(Of<LastingFault> /*type*/, auto& io, auto& it) {
     io("last_attempt", it.last_attempt);
 }
 
+void members(Of<Assumption> /*type*/, auto& io, auto& it) {
+    io("place", it.table);
+    io("claim", it.claim);
+    io("seen", it.seen);
+}
+
 void members(Of<Record> /*type*/, auto& io, auto& it) {
     io("ending", it.ending);
     io.data("why", it.why);
@@ -287,6 +298,7 @@ void members(Of<Record> /*type*/, auto& io, auto& it) {
     io("last_seen_in", it.last_seen_in);
     io("owed_to", it.owed_to);
     io("given_up", it.given_up);
+    io("is_still_retried", it.is_still_retried);
     io("waited_ms", it.waited);
     io("waited_on_broker_ms", it.waited_on_broker);
     io("has_worker_clock", it.has_worker_clock);
@@ -308,6 +320,10 @@ void members(Of<Record> /*type*/, auto& io, auto& it) {
     io("effects", it.effects);
     io("effects_by_place", it.effects_by_place);
     io("order", it.order);
+    io("shown_order", it.shown_order);
+    io("has_one_group", it.has_one_group);
+    io("assumptions", it.assumptions);
+    io("data", it.writes);
     io("application", it.application);
     io("events", it.events);
     io.page("output", it.output);
@@ -315,6 +331,10 @@ void members(Of<Record> /*type*/, auto& io, auto& it) {
     io("uses_broker", it.uses_broker);
     io("items_left_out", it.items_left_out);
     io("keys", it.keys);
+    io("poison", it.poison);
+    io("is_poison_dropped", it.is_poison_dropped);
+    io("held_up_ms", it.held_up);
+    io("is_of_producer", it.is_of_producer);
     io("is_cut_short", it.is_cut_short);
     io("outlasts_heartbeats", it.outlasts_heartbeats);
     io("has_new_group", it.has_new_group);
@@ -351,6 +371,8 @@ void members(Of<ApplicationFacts> /*type*/, auto& io, auto& it) {
     io("short_idle_watch_ms", it.short_idle_watch);
     io("changed_files", it.changed_files);
     io.data("own_failures", it.own_failures);
+    io("effect_places", it.effect_places);
+    io("queue_places", it.queue_places);
 }
 
 void members(Of<Shard> /*type*/, auto& io, auto& it) {
@@ -395,13 +417,13 @@ void members(Of<Usage> /*type*/, auto& io, auto& it) {
     io("servers", it.servers);
     io("other_servers", it.other_servers);
     io("taken_for_dead_letters", it.taken_for_dead_letters);
-    io("disputed_effects", it.disputed_effects);
     io("was_restarted", it.was_restarted);
     io("unchecked_effects", it.unchecked_effects);
     io("commits_by_timer", it.commits_by_timer);
     io("has_worker_clock", it.has_worker_clock);
     io("own_gaps", it.own_gaps);
     io("background_statements", it.background_statements);
+    io("places_of_failures", it.places_of_failures);
 }
 
 void members(Of<StartCount> /*type*/, auto& io, auto& it) {

@@ -38,6 +38,7 @@ std::vector<Calls> serial_orders(const std::vector<SentCall>& calls) {
     } else {
         add({first.call, last.call});
         if (last.role == Role::overlapping) add({last.call, first.call});
+        if (last.meets_timer) add({first.call, {last.call.request, last.call.has_other_key, true}});
         if (!last.failure.empty()) add({first.call});
         if (!first.failure.empty()) add({last.call});
     }

@@ -17,6 +17,8 @@ struct Call {
     std::uint32_t request = 0;
     /// It has the trial's second key.
     bool has_other_key = false;
+    /// Only in a serial order: it waits for the delayed work of the calls before it.
+    bool is_late = false;
     friend auto operator<=>(const Call&, const Call&) = default;
 };
 using Calls = std::vector<Call>;
@@ -48,6 +50,8 @@ struct SentCall {
     Role role = Role::in_order;
     /// `exit code 22`. Empty if it has succeeded.
     std::string failure = {};
+    /// It overlaps with delayed work, which a timer has begun long after the call before it.
+    bool meets_timer = false;
 
     bool is_rival() const { return role == Role::overlapping || role == Role::following; }
 };

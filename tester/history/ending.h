@@ -229,8 +229,6 @@ struct ApplicationResult : Comparison {
     /// Null if the user names the effects.
     std::shared_ptr<const TrialWrites> writes = {};
     std::vector<Leftover> leftovers = {};
-    /// The trial's number in the evidence, once it has a verdict.
-    std::size_t trial = 0;
     /// The --horizon, if it is shorter than the default.
     std::optional<std::chrono::seconds> short_horizon = {};
 

@@ -48,7 +48,10 @@ bool resets_offset(const TrialPlan& plan) {
 }
 
 Calls calls_of(const TrialPlan& plan, std::size_t requests) {
-    if (!plan.serial_order.empty()) return plan.serial_order;
+    if (Calls calls = plan.serial_order; !calls.empty()) {
+        for (Call& call : calls) call.is_late = false;
+        return calls;
+    }
     if (!plan.fault || !plan.fault->has_rival()) return calls_in_order(requests);
     const std::uint32_t held = plan.fault->at.request;
     // The other key needs what its earlier requests create.

@@ -119,6 +119,8 @@ struct TrialPlan {
     std::uint32_t workers = 0;
     /// Publishes only one message, and no poison.
     bool is_single = false;
+    /// Publishes each message when the one before it is finished, and no poison.
+    bool is_serial = false;
     /// It follows a trial with faults, to see whether the workers still work.
     bool is_probe = false;
     /// It ends with the --request command, to see early whether that succeeds.

@@ -30,4 +30,8 @@ bool has_retry(const Record& record) {
     return std::ranges::count(record.events, retry_event, &Event::what) > 0;
 }
 
+const std::set<Assumption>& assumptions_in(const Record& record) {
+    return record.application ? record.application->assumptions : record.assumptions;
+}
+
 }  // namespace redeliver::tester

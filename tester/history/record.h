@@ -209,6 +209,13 @@ struct LastingFault {
     bool is_work_gone = false;
 };
 
+/// A place in which a worker has left less or more than without faults.
+struct WrongWrite {
+    std::string place;
+    /// `Redis balance changes by 1998 instead of 2997`
+    std::string seen;
+};
+
 struct Record;
 /// Whether a request has failed, and was then sent again.
 bool has_retry(const Record& record);
@@ -248,6 +255,8 @@ struct Record {
     /// A job that has failed again and again, and that nothing waits for, needs no effect. This has
     /// the place where it rests, which is empty if it has left no record.
     std::map<std::uint32_t, std::string> given_up = {};
+    /// That job has come back from its place before, so it only waits for its next attempt.
+    bool is_still_retried = false;
     /// How long nothing had happened when redeliver stopped waiting, on the workers' clock and on
     /// the broker's. The first is the machine's time unless `has_worker_clock`.
     std::chrono::milliseconds waited{0};
@@ -293,10 +302,15 @@ struct Record {
     EffectOrder shown_order = {};
     /// The messages are in one group of a FIFO queue, although --message puts them into none.
     bool has_one_group = false;
-    /// Only for workers: the places besides the effects that a message has added to again.
+    /// What the user must confirm for the calls, their order and a worker's writes to be right.
     std::set<Assumption> assumptions = {};
-    /// The same by the message, where the user has answered that this must not happen.
-    std::map<std::uint32_t, std::string> repeated_writes = {};
+    /// Only for workers: every committed change, call and outgoing message, in order.
+    std::shared_ptr<const TrialWrites> writes = {};
+    /// By message: what the verdict has found in those writes, besides the count of its effects.
+    std::map<std::uint32_t, WrongWrite> lost_writes = {};
+    std::map<std::uint32_t, WrongWrite> repeated_writes = {};
+    /// The trial's number in the evidence, once it has a verdict.
+    std::size_t trial = 0;
 
     /// Only in the test of an application, whose one request is message 1.
     std::optional<ApplicationResult> application = {};
@@ -343,6 +357,9 @@ struct Record {
     /// See `measures_limit`.
     bool only_measures() const { return lasting && !lasting->is_strict; }
 };
+
+/// All that its verdict takes for true.
+const std::set<Assumption>& assumptions_in(const Record& record);
 
 /// A rounded time for people: `0.3 s`, `45 s`, `12 minutes`, `2 hours`.
 std::string time_text(std::chrono::milliseconds time);

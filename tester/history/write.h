@@ -63,7 +63,8 @@ struct Write {
     Cause cause = Cause::unknown;
     /// Equal for the writes of one process for one delivery. Empty if that is not known.
     std::string writer = {};
-    /// How many steps had begun when it was made, and how many calls. 0 if that is not known.
+    /// How many steps had begun when it was made, and how many calls. For workers, `call` counts
+    /// the published messages. 0 if that is not known.
     std::size_t step = 0;
     std::size_t call = 0;
 
@@ -72,8 +73,10 @@ struct Write {
     /// Those of an HTTP call, with names in lower case. A message has `message-id`, if its producer
     /// has set that property.
     Row headers = {};
-    /// `web-1`. Only trials without a request have it.
+    /// `web-1`. Empty if it was found at the end of the trial.
     std::string process = {};
+    /// For workers: the messages whose keys tell its row from others.
+    std::vector<std::uint32_t> messages = {};
 };
 
 /// The last HTTP reply to one run of a --request command.

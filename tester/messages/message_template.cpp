@@ -7,8 +7,10 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <boost/algorithm/string/replace.hpp>
 
 #include "scenarios/json/as_saved.h"
+#include "sim/ascii.h"
 
 #include "tester/messages/decoding.h"
 
@@ -118,6 +120,38 @@ MessageTemplate::MessageTemplate(std::string_view text, const std::optional<std:
         throw std::invalid_argument(
             fmt::format("found '{}', expected a word of the message with {{n}}, such as '{}'", key_,
                         numbered_words_.back()));
+    for (const auto& field : fields_) {
+        const std::string value = boost::replace_all_copy(field.second, shared_mark, "{n}");
+        for (std::string_view rest = value; const auto mark = find_number_mark(rest);) {
+            auto [begin, end, width] = *mark;
+            while (begin > 0 && belongs_to_key(rest[begin - 1])) --begin;
+            while (end < rest.size() && belongs_to_key(rest[end])) ++end;
+            if (rest.substr(begin, end - begin) != key_ || value != field.second)
+                other_words_.emplace_back(rest.substr(begin, mark->begin - begin),
+                                          rest.substr(mark->end, end - mark->end));
+            rest.remove_prefix(end);
+        }
+    }
+    std::ranges::stable_sort(other_words_, std::greater(), [](const auto& word) {
+        return word.first.size() + word.second.size();
+    });
+}
+
+std::string MessageTemplate::without_other_words(std::string name) const {
+    constexpr std::string_view mark = "{id}";
+    const auto is_inside_word = [&](std::size_t at) {
+        return at < name.size() && sim::is_alphanumeric(name[at]);
+    };
+    for (const auto& [before, after] : other_words_)
+        for (auto at = name.find(before); at < name.size(); at = name.find(before, at + 1)) {
+            const std::size_t digits = at + before.size();
+            const std::size_t end =
+                std::min(name.find_first_not_of("0123456789", digits), name.size());
+            if (end > digits && name.compare(end, after.size(), after) == 0 &&
+                (at == 0 || !is_inside_word(at - 1)) && !is_inside_word(end + after.size()))
+                name.replace(at, end + after.size() - at, mark);
+        }
+    return name;
 }
 
 MessageTemplate::Fields MessageTemplate::fields(std::uint64_t number) const {

@@ -36,6 +36,10 @@ public:
     /// The numbers of everything in a text that looks like a key.
     std::vector<std::uint64_t> numbers_in(std::string_view text) const;
 
+    /// The name of a key or a URL with `{id}` for each word that fits one of the message's other
+    /// words with `{n}` or `{k}`, such as `cus_17` for `cus_{n}`.
+    std::string without_other_words(std::string name) const;
+
     bool is_ordered() const;
     /// Gives `{k}` a new value, for the trial whose first message has this number.
     void begin_anew(std::uint64_t first_number) { first_number_ = first_number; }
@@ -45,6 +49,8 @@ private:
     Fields fields_;
     std::vector<std::string> numbered_words_;
     std::string key_;
+    /// What stands before and after the number in each of those other words, the longest first.
+    std::vector<std::pair<std::string, std::string>> other_words_;
     std::uint64_t first_number_ = 1;
 };
 

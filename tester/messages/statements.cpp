@@ -4,9 +4,7 @@
 #include <array>
 #include <cctype>
 #include <cstdint>
-#include <optional>
 #include <set>
-#include <span>
 #include <vector>
 
 #include "sim/ascii.h"
@@ -28,6 +26,27 @@ std::size_t behind(std::string_view sql, std::string_view end, std::size_t from)
     return found == std::string_view::npos ? sql.size() : found + end.size();
 }
 
+/// `from` is inside a text in which a backslash escapes the next character.
+std::size_t behind_escaped_text(std::string_view sql, std::size_t from) {
+    for (std::size_t at = from; at < sql.size(); ++at) {
+        if (sql[at] == '\\' || sql.substr(at).starts_with("''"))
+            ++at;
+        else if (sql[at] == '\'')
+            return at + 1;
+    }
+    return sql.size();
+}
+
+/// `$$` or `$body$` if the text starts with that. `$1` is a parameter.
+std::string_view dollar_quote_at(std::string_view text) {
+    if (!text.starts_with('$') || text.size() < 2 ||
+        std::isdigit(static_cast<unsigned char>(text[1])) != 0)
+        return {};
+    std::size_t end = 1;
+    while (end < text.size() && (sim::is_alphanumeric(text[end]) || text[end] == '_')) ++end;
+    return end < text.size() && text[end] == '$' ? text.substr(0, end + 1) : std::string_view();
+}
+
 /// Names and `signs`; no comments, and of texts only that they are there.
 Tokens sql_tokens(std::string_view sql, std::string_view signs = "();") {
     Tokens tokens;
@@ -47,8 +66,11 @@ Tokens sql_tokens(std::string_view sql, std::string_view signs = "();") {
         } else if (c == '\'') {
             at = behind(sql, "'", at + 1);
             tokens.emplace_back("'");
-        } else if (rest.starts_with("$$")) {
-            at = behind(sql, "$$", at + 2);
+        } else if (rest.starts_with("E'") || rest.starts_with("e'")) {
+            at = behind_escaped_text(sql, at + 2);
+            tokens.emplace_back("'");
+        } else if (const std::string_view tag = dollar_quote_at(rest); !tag.empty()) {
+            at = behind(sql, tag, at + tag.size());
             tokens.emplace_back("'");
         } else if (c == '"') {
             const std::size_t end = behind(sql, "\"", at + 1);
@@ -139,7 +161,10 @@ std::string main_table(const Tokens& tokens) {
 
 /// Of one statement.
 Named name_of_one(const Tokens& tokens) {
-    if (tokens.empty()) return {};
+    // As in `(SELECT …) UNION (SELECT …)`.
+    const auto start = std::ranges::find_if(tokens, [](const auto& each) { return each != "("; });
+    if (start == tokens.end()) return {};
+    if (start != tokens.begin()) return name_of_one({start, tokens.end()});
     const std::string verb = sim::upper_case(tokens.front());
     if (verb == "BEGIN" || verb == "START") return {Weight::begins, "BEGIN"};
     if (verb == "COMMIT" || verb == "END") return {Weight::ends, "COMMIT"};
@@ -168,66 +193,6 @@ Named name_of_one(const Tokens& tokens) {
     if (changes_rows(verb)) return name_of_write(tokens, 0, verb);
     const bool has_name = verb == "COPY" || verb == "CALL" || verb == "EXECUTE";
     return {Weight::writes, verb + (has_name ? named_behind(tokens, 0, verb) : "")};
-}
-
-/// `cents = cents + 5`, but not `cents = excluded.cents + 5`.
-bool builds_on_itself(std::span<const std::string> assignment) {
-    const auto column_of = [](const std::string& name) {
-        return sim::upper_case(name.substr(name.rfind('.') + 1));
-    };
-    const auto is_own = [&](const std::string& name) {
-        return column_of(name) == column_of(assignment.front()) &&
-               !sim::upper_case(name).starts_with("EXCLUDED.");
-    };
-    const auto adds = [](const std::string& token) {
-        constexpr std::array operators = {"+",         "-",     "*", "|", "ARRAY_APPEND",
-                                          "ARRAY_CAT", "CONCAT"};
-        return std::ranges::count(operators, sim::upper_case(token)) > 0;
-    };
-    return std::ranges::any_of(assignment.subspan(1), is_own) &&
-           std::ranges::any_of(assignment, adds);
-}
-
-void read_assignments(const Tokens& tokens, const std::vector<std::size_t>& outer,
-                      WritingStatement& write) {
-    std::optional<std::size_t> begin;
-    const auto add = [&](std::size_t end) {
-        if (!begin || *begin == end) return;
-        write.columns += tokens[*begin] + ",";
-        write.adds |= builds_on_itself(std::span(tokens).subspan(*begin, end - *begin));
-    };
-    for (const std::size_t at : outer) {
-        const std::string word = sim::upper_case(tokens[at]);
-        if (begin && (word == "WHERE" || word == "RETURNING" || word == "FROM")) return add(at);
-        // The next branch of a MERGE begins.
-        if (word == "MATCHED") {
-            add(at);
-            begin.reset();
-        }
-        if (word == ",") add(at);
-        if (word == "SET" || (begin && word == ",")) begin = at + 1;
-    }
-    add(tokens.size());
-}
-
-std::optional<WritingStatement> write_of_one(const Tokens& tokens) {
-    const std::vector<std::size_t> outer = outer_positions(tokens);
-    for (const std::size_t at : outer) {
-        const std::string verb = sim::upper_case(tokens[at]);
-        if (!changes_rows(verb) && verb != "COPY") {
-            if (sim::upper_case(tokens.front()) != "WITH" || verb == "SELECT") return {};
-            continue;
-        }
-        const std::string table = verb == "COPY"
-                                      ? named_behind(tokens, at, verb)
-                                      : name_of_write(tokens, at, verb).name.substr(verb.size());
-        if (table.empty() || (verb == "COPY" && named_behind(tokens, at, "FROM").empty()))
-            return {};
-        WritingStatement write = {.verb = verb, .table = table.substr(1)};
-        read_assignments(tokens, outer, write);
-        return write;
-    }
-    return {};
 }
 
 std::vector<Tokens> statements_in(Tokens tokens) {
@@ -262,7 +227,10 @@ bool only_computes(const std::string& name) {
         "PG_BACKEND_PID", "PG_SLEEP", "RANDOM", "RANK", "REPLACE", "ROUND", "ROW_NUMBER",
         "ROW_TO_JSON", "STRING_AGG", "SUBSTRING", "SUM", "TIMEZONE", "TO_CHAR", "TO_JSON",
         "TO_JSONB", "TO_REGCLASS", "TO_REGTYPE", "TO_TIMESTAMP", "TRIM", "UNNEST", "UPPER",
-        "UTC_TIMESTAMP", "VERSION"};
+        "UTC_TIMESTAMP", "VERSION",
+        "BTRIM", "CHAR_LENGTH", "CONCAT_WS", "DECODE", "ENCODE", "INITCAP", "LPAD", "LTRIM", "MOD",
+        "POSITION", "POWER", "REGEXP_REPLACE", "RIGHT", "RPAD", "RTRIM", "SPLIT_PART", "STRPOS",
+        "SUBSTR", "TRUNC"};
     // clang-format on
     std::string word = sim::upper_case(name);
     if (constexpr std::string_view catalog = "PG_CATALOG."; word.starts_with(catalog))
@@ -353,35 +321,6 @@ bool locks_rows(std::string_view sql) {
         if ((word == "UPDATE" && !is_upsert) || word == "DELETE") return true;
     }
     return false;
-}
-
-std::vector<std::string> uncounted_writes(std::string_view sql) {
-    std::vector<std::string> names;
-    for (const Tokens& tokens : statements_with_signs(sql)) {
-        const model::Access access = access_of_one(tokens);
-        if (access == model::Access::reads || access == model::Access::commits) continue;
-        const std::size_t known = names.size();
-        for (const std::string& name : unknown_calls_in(tokens))
-            // PostgreSQL's own functions take locks or send notifications, but write no row.
-            if (!sim::lower_case(name).starts_with("pg_")) names.push_back(name + "()");
-        for (std::size_t i = 1; i < tokens.size(); ++i)
-            if (const std::string verb = sim::upper_case(tokens[i]);
-                tokens[i - 1] == "(" && changes_rows(verb))
-                names.push_back(name_of_write(tokens, i, verb).name + " in WITH");
-        const auto [weight, name] = name_of_one(tokens);
-        constexpr std::array harmless = {"CREATE", "DROP", "NOTIFY", "PREPARE", "UNLISTEN", "COPY"};
-        if (names.size() == known && weight == Weight::writes && !write_of_one(tokens) &&
-            std::ranges::count(harmless, name.substr(0, name.find(' '))) == 0)
-            names.push_back(name);
-    }
-    return names;
-}
-
-std::vector<WritingStatement> writing_statements(std::string_view sql) {
-    std::vector<WritingStatement> writes;
-    for (const Tokens& statement : statements_in(sql_tokens(sql, "();,+-*|")))
-        if (auto write = write_of_one(statement)) writes.push_back(std::move(*write));
-    return writes;
 }
 
 std::vector<std::string> words_outside_texts(std::string_view sql) { return sql_tokens(sql, ""); }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include "tester/endings/questions.h"
 #include "tester/endings/rules.h"
@@ -184,8 +185,27 @@ bool has_stopped(const Series& usual, const AllSeries& found, const AllSeries& r
     });
 }
 
-/// How many runs the trial lacks. Nothing unless its runs are whole and apart, and go on to the
-/// end.
+bool has_equal_entries(const Series& series) {
+    const auto all = series.entries | std::views::transform(&Series::Entry::cells);
+    return std::ranges::to<std::set>(all).size() < series.entries.size();
+}
+
+/// Whether the trial never has more runs than the baseline would have, given the same time. Then a
+/// run that is close to the next one is late, and no repeat.
+bool is_never_ahead(const Series& baseline, const Series& found, std::size_t per_run,
+                    Milliseconds period) {
+    if (baseline.entries.size() < per_run ||
+        (has_equal_entries(found) && !has_equal_entries(baseline)))
+        return false;
+    EntryTimes due(std::from_range, baseline.entries | std::views::transform(&Series::Entry::at));
+    while (due.size() < found.entries.size()) due.push_back(due[due.size() - per_run] + period);
+    return std::ranges::all_of(std::views::zip(found.entries, due), [&](const auto& each) {
+        return std::get<0>(each).at >= std::get<1>(each) - period / 4;
+    });
+}
+
+/// How many runs the trial lacks. Nothing unless its runs are whole, are apart or late, and go on
+/// to the end.
 std::optional<std::ptrdiff_t> whole_runs_missing(const Series& usual, const Series& baseline,
                                                  const Series& found, Milliseconds length) {
     if (found.entries.empty()) return {};
@@ -193,6 +213,7 @@ std::optional<std::ptrdiff_t> whole_runs_missing(const Series& usual, const Seri
     const auto per_run = static_cast<std::ptrdiff_t>(usual.runs.at(1).count);
     const std::ptrdiff_t missing = std::ssize(baseline.entries) - std::ssize(found.entries);
     if (missing % per_run != 0 || length - found.entries.back().at > 3 * period / 2) return {};
+    if (is_never_ahead(baseline, found, usual.runs.at(1).count, period)) return missing / per_run;
     const EffectIdentity identity(usual);
     const auto repeats_in = [&](const Series& series) {
         std::size_t count = 0;

@@ -199,7 +199,8 @@ void Secrets::learn_from_path(std::string_view request, const Record& record) {
 }
 
 void Secrets::learn_from(const Record& record) {
-    const TrialWrites* const data = record.application ? record.application->writes.get() : nullptr;
+    const TrialWrites* const data =
+        record.application ? record.application->writes.get() : record.writes.get();
     set_request_key(data != nullptr ? data->key : "");
     for (const Event& event : record.events) {
         learn("", event.request);

@@ -12,6 +12,8 @@
 #include "model/http/request_reader.h"
 #include "model/http/response.h"
 #include "tester/durations.h"
+#include "tester/endings/repeated_calls.h"
+#include "tester/messages/call_names.h"
 #include "tester/messages/cells.h"
 #include "tester/messages/decoding.h"
 
@@ -117,15 +119,6 @@ std::string fingerprint_of(const model::http::Request& request) {
     return fmt::format("{} {}\n{}", request.method, request.target, body);
 }
 
-using AssumedKeys = std::set<std::pair<std::string, std::string>>;
-
-/// A call that has taken effect.
-struct DoneCall {
-    std::string fingerprint;
-    Row cells;
-    Row headers;
-};
-
 class HttpStub final : public model::Server {
 public:
     HttpStub(std::string answer, std::vector<StubAnswer> answers, std::set<std::string> hosts,
@@ -133,7 +126,7 @@ public:
         : answer_(std::move(answer)),
           answers_(std::move(answers)),
           hosts_(std::move(hosts)),
-          rules_(std::move(rules)) {}
+          receiver_(std::move(rules)) {}
 
     std::string_view name() const override { return "HTTP"; }
     std::map<std::string, std::string> environment(std::uint16_t port) const override {
@@ -165,6 +158,9 @@ public:
         const std::string host =
             hosts_.contains(host_of_request(http)) ? host_of_request(http) : "";
         const std::string name = http.method + " " + host + percent_decoded(path);
+        client.write = write_of_call(name, cells_of_call(http));
+        client.write.headers = http.fields;
+        const std::optional<ConfirmedKey> key = confirmed_key(client.write, receiver_.answers());
         using Role = model::Request::Role;
         client.request = {.role = http.error.empty() ? Role::ordinary : Role::setup,
                           .name = name,
@@ -172,8 +168,7 @@ public:
                           .texts = texts_of(http),
                           .access = model::access_of_http(http.method),
                           .faults = {failed_call.name, slow_call.name, slow_reply.name},
-                          .line = line_of_request(http, key_header_of(http))};
-        client.headers = http.fields;
+                          .line = line_of_request(http, key ? key->name : "")};
         return &client.request;
     }
 
@@ -200,11 +195,16 @@ public:
     void inject(std::string_view fault, ConnectionId connection) override {
         clients_.at(connection).fault = fault;
     }
-    void heal(std::string_view /*fault*/) override { running_keys_.clear(); }
+    void heal(std::string_view /*fault*/) override { receiver_.finish_slow_calls(); }
 
     std::vector<std::uint16_t> pass_client_time(sim::Duration time) override {
         client_time_ += time;
         return {};
+    }
+
+    void set_time(sim::WallTime now) override {
+        if (server_time_ && now > *server_time_) broker_time_ += now - *server_time_;
+        server_time_ = now;
     }
 
     const std::vector<model::Place>& places() override { return calls_; }
@@ -213,21 +213,19 @@ public:
         calls_.clear();
         headers_.clear();
         keys_.clear();
-        fingerprints_.clear();
-        done_.clear();
-        assumed_keys_.clear();
-        client_time_ = {};
+        receiver_.next_trial();
+        client_time_ = broker_time_ = {};
         began_ = real_now();
-        running_keys_.clear();
     }
     std::vector<std::string> refusals() const override {
         return {refusals_.begin(), refusals_.end()};
     }
 
-    const AssumedKeys& assumed_keys() const { return assumed_keys_; }
+    CallReceiver& receiver() { return receiver_; }
+    const CallReceiver& receiver() const { return receiver_; }
     Row last_headers_of(ConnectionId connection) const {
         const auto client = clients_.find(connection);
-        return client == clients_.end() ? Row() : client->second.headers;
+        return client == clients_.end() ? Row() : client->second.write.headers;
     }
     const Row& headers_of(const model::Item& call) const { return headers_.at(call.sequence); }
 
@@ -240,7 +238,7 @@ private:
         model::Request request;
         std::optional<std::string_view> fault;
         std::optional<Response> reply;
-        Row headers;
+        Write write;
     };
 
     Response answer(const Client& client) {
@@ -266,64 +264,41 @@ private:
                        ? model::http::response(http, "404 Not Found", R"({"status": "unknown"})")
                        : reply;
 
-        std::string key = field_of(http, "idempotency-key");
-        if (key.empty()) key = field_of(http, "x-idempotency-key");
-        if (key.empty()) key = field_of(http, key_header_of(http));
-        std::erase(key, '"');
-        if (!key.empty()) {
-            // Each provider has its own keys.
-            if (const std::string host = host_of_request(http); hosts_.contains(host))
-                key = fmt::format("{} {}", host, key);
-            const auto [first, is_new] = fingerprints_.emplace(key, fingerprint_of(http));
-            if (first->second != fingerprint_of(http)) {
-                refusals_.insert(fmt::format(
-                    "the HTTP stub answered 422 to a {}: its Idempotency-Key had been used with "
-                    "another payload or endpoint",
-                    http.method));
-                return model::http::response(http, "422 Unprocessable Content",
-                                             R"({"status": "key reused"})");
-            }
-            if (running_keys_.contains(key))
-                return model::http::response(http, "409 Conflict", R"({"status": "in progress"})");
-            if (!is_new) return reply;
-            if (client.fault == slow_call.name || client.fault == slow_reply.name)
-                running_keys_.insert(key);
+        switch (receiver_.receive(call_of(client), trial_time())) {
+        case CallReceiver::Outcome::reuses_key:
+            refusals_.insert(fmt::format(
+                "the HTTP stub answered 422 to a {}: its Idempotency-Key had been used with "
+                "another payload or endpoint",
+                http.method));
+            return model::http::response(http, "422 Unprocessable Content",
+                                         R"({"status": "key reused"})");
+        case CallReceiver::Outcome::meets_running_call:
+            return model::http::response(http, "409 Conflict", R"({"status": "in progress"})");
+        case CallReceiver::Outcome::repeats: return reply;
+        case CallReceiver::Outcome::takes_effect: break;
         }
-        if (!takes_effect(client.request.name, http)) return reply;
         record(client.request.name, text, json_of(cells_of_call(http)));
         headers_[sequence_] = http.fields;
         reply.changed_data = true;
         return reply;
     }
 
-    std::string key_header_of(const model::http::Request& http) const {
-        return rules_.key_header ? rules_.key_header(http.fields) : "";
+    CallReceiver::Call call_of(const Client& client) const {
+        const model::http::Request& http = client.http.value();
+        std::string key = field_of(http, "idempotency-key");
+        if (key.empty()) key = field_of(http, "x-idempotency-key");
+        std::erase(key, '"');
+        return {.write = client.write,
+                .fingerprint = fingerprint_of(http),
+                .standard_key = key,
+                .provider = hosts_.contains(host_of_request(http)) ? host_of_request(http) : "",
+                .is_slow = client.fault == slow_call.name || client.fault == slow_reply.name};
     }
 
-    /// False if the call only repeats one that has taken effect.
-    bool takes_effect(const std::string& name, const model::http::Request& http) {
-        const bool is_idempotent = http.method == "PUT" || http.method == "DELETE";
-        if (!is_idempotent && !rules_.assumed_key_header) return true;
-        DoneCall call = {fingerprint_of(http), is_idempotent ? cells_of_call(http) : Row(),
-                         http.fields};
-        const std::chrono::duration<double> elapsed =
-            std::max<Elapsed>(client_time_, real_now() - began_);
-        std::vector<DoneCall>& earlier = done_[name];
-        for (const DoneCall& first : earlier) {
-            const bool is_equal = first.fingerprint == call.fingerprint;
-            if (is_idempotent &&
-                (is_equal || (rules_.store_the_same &&
-                              rules_.store_the_same(first.cells, call.cells, elapsed.count()))))
-                return false;
-            if (!is_equal) continue;
-            if (std::string header = rules_.assumed_key_header(first.headers, call.headers);
-                !header.empty()) {
-                assumed_keys_.emplace(name, std::move(header));
-                return false;
-            }
-        }
-        earlier.push_back(std::move(call));
-        return true;
+    /// A jump may move only the broker's clock, or only that of the workers.
+    sim::Duration trial_time() const {
+        return std::max({client_time_, broker_time_,
+                         std::chrono::duration_cast<sim::Duration>(real_now() - began_)});
     }
 
     void record(const std::string& name, const std::string& text, const std::string& cells) {
@@ -349,22 +324,19 @@ private:
     std::string answer_;
     std::vector<StubAnswer> answers_;
     std::set<std::string> hosts_;
-    RepeatRules rules_;
+    CallReceiver receiver_;
     std::map<ConnectionId, Client> clients_;
     std::vector<std::string> keys_;
     std::vector<model::Place> calls_;
     std::uint64_t sequence_ = 0;
     /// By `Item::sequence`. They are not in the items, which reports show.
     std::map<std::uint64_t, Row> headers_;
-    /// The fingerprint of the first request with each Idempotency-Key.
-    std::map<std::string, std::string> fingerprints_;
-    std::set<std::string> running_keys_;
-    /// By their names.
-    std::map<std::string, std::vector<DoneCall>> done_;
-    AssumedKeys assumed_keys_;
-    /// Since the trial began: the time on the workers' clock, and that moment on the machine's.
+    /// Since the trial began: the time on the workers' clock and on the brokers', and that moment
+    /// on the machine's.
     sim::Duration client_time_{};
+    sim::Duration broker_time_{};
     Moment began_ = real_now();
+    std::optional<sim::WallTime> server_time_;
     std::set<std::string> refusals_;
 };
 
@@ -372,9 +344,13 @@ private:
 
 std::span<const model::WorkerFault> http_stub_faults() { return stub_faults; }
 
-AssumedKeys assumed_keys_of(const model::Server& server) {
+std::set<Assumption> assumptions_of(const model::Server& server) {
     const auto* const stub = dynamic_cast<const HttpStub*>(&server);
-    return stub ? stub->assumed_keys() : AssumedKeys();
+    return stub ? stub->receiver().assumptions() : std::set<Assumption>();
+}
+
+void use_call_ids(model::Server& server, const CallIds& ids) {
+    if (auto* const stub = dynamic_cast<HttpStub*>(&server)) stub->receiver().use_ids(ids);
 }
 
 Row headers_of_call(const model::Server& server, const model::Item& call) {

@@ -149,9 +149,13 @@ public:
                                           static_cast<unsigned char>(bytes[packet_head])));
             return request;
         }
-        request.name = statement_name(request.line);
-        request.access = statement_access(request.line);
-        request.locks_rows = locks_rows(request.line);
+        // In MySQL, a backslash escapes a quote in any text.
+        std::string sql = request.line;
+        for (auto at = sql.find('\\'); at != std::string::npos; at = sql.find('\\', at))
+            sql.replace(at, 2, "__");
+        request.name = statement_name(sql);
+        request.access = statement_access(sql);
+        request.locks_rows = locks_rows(sql);
         awaited_ = Awaited::result;
         reply_ = {};
         return request;

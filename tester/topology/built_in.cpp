@@ -19,8 +19,6 @@
 #include "model/sqs/wire/faults.h"
 #include "model/sqs/wire/protocol.h"
 #include "scenarios/json/units.h"
-#include "tester/endings/repeated_calls.h"
-#include "tester/endings/values.h"
 #include "tester/servers/http_stub.h"
 #include "tester/servers/postgres_deadlock.h"
 #include "tester/servers/real_redis.h"
@@ -193,25 +191,10 @@ Topology topology_of(const Options& options) {
         if (host.server == "HTTP") vendors.insert(host.name);
     topology.servers[1].start =
         [answer = setup.answer.value_or(default_stub_answer), answers = options.answers, vendors,
-         rules = repeat_rules(setup.claims, !setup.compares_data())](const Attend&) {
+         rules = RepeatRules{setup.claims, !setup.compares_data()}](const Attend&) {
             return http_stub(answer, answers, vendors, rules);
         };
     return topology;
-}
-
-RepeatRules repeat_rules(const UserAnswers& answers, bool assumes_keys) {
-    RepeatRules rules = {
-        .key_header = [=](const Row& headers) { return confirmed_key_header(headers, answers); },
-        .store_the_same =
-            [](const Row& first, const Row& again, double trial_seconds) {
-                const double now = seconds_since_1970(std::chrono::system_clock::now());
-                return differ_only_in_time_stamps(first, again, trial_seconds, now);
-            }};
-    if (assumes_keys)
-        rules.assumed_key_header = [=](const Row& first, const Row& again) {
-            return assumed_key_header(first, again, answers);
-        };
-    return rules;
 }
 
 }  // namespace redeliver::tester

@@ -18,7 +18,4 @@ ServerSpec built_in_broker(std::string_view name, const Options& options);
 /// One service, with its broker and the servers that it may use besides.
 Topology topology_of(const Options& options);
 
-/// For the HTTP stub. It need not assume keys where the verdict does that from the stored calls.
-RepeatRules repeat_rules(const UserAnswers& answers, bool assumes_keys);
-
 }  // namespace redeliver::tester

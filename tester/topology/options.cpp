@@ -164,13 +164,7 @@ void read_accept_files(Options& options, const ReadFile& read_file) {
     } else if (options.setup.is_application()) {
         options.known.read_all(text, file);
     } else {
-        // Its violations are those of an application in the same folder.
-        for (const auto& [claim, is_true] : known.answers())
-            if (const Claim kind = claim_in(claim)->claim;
-                kind == Claim::written_twice || kind == Claim::best_effort ||
-                kind == Claim::may_be_dropped || kind == Claim::may_overtake ||
-                kind == Claim::real_work || kind == Claim::idempotency_key)
-                options.known.answer(claim, is_true);
+        add_answers_about_workers(known, options.known);
     }
 }
 

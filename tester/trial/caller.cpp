@@ -48,6 +48,10 @@ std::optional<Milliseconds> Caller::wait_before_next() const {
     if (waiting_.empty() && (!trial_.plan.has(Fault::request_repeated) || record.was_struck))
         return {};
     if (backlog_phase() == BacklogPhase::sending) return Milliseconds::zero();
+    // The wait ends at the horizon.
+    if (const Calls& order = trial_.plan.serial_order;
+        !order.empty() && order.at(record.application->calls.size()).is_late)
+        return timing::far_future;
     const bool follows_fault = fault && record.was_struck && is_request(fault->at) &&
                                fault->at.request == trial_.last_request;
     return follows_fault ? timing::between_requests_after_fault : timing::between_requests;
@@ -112,7 +116,9 @@ Milliseconds Caller::send_rival() {
     waiting_.clear();
     trial_.pool.prefer_last_replica(trial_.plan.replicated.has_value());
     const bool follows = fault.rival == Rival::next_request && !is_in_request;
-    send({rival_of(fault), follows ? SentCall::Role::following : SentCall::Role::overlapping},
+    send({.call = rival_of(fault),
+          .role = follows ? SentCall::Role::following : SentCall::Role::overlapping,
+          .meets_timer = !is_in_request && lead > timing::between_requests},
          "starts");
     return std::min(lead + (is_in_request ? timing::overlap_in_request : timing::overlap_in_job),
                     timing::longest_overlap);

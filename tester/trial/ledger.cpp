@@ -4,10 +4,10 @@
 #include <set>
 #include <utility>
 
-#include "tester/effects/other_writes.h"
-#include "tester/endings/repeated_calls.h"
+#include "tester/endings/questions.h"
 #include "tester/servers/http_stub.h"
 #include "tester/trial/shared_publisher.h"
+#include "tester/trial/worker_writes.h"
 
 namespace redeliver::tester {
 namespace {
@@ -71,7 +71,8 @@ Messages Ledger::name_messages() {
     for (std::uint32_t i = 0; i < trial_.message_count; ++i) {
         const bool is_poison = trial_.poison && i == 0;
         // Steps keep the numbers of their messages, whichever messages a trial leaves out.
-        const bool is_left_out = wants_single && (is_poison || !wanted.empty());
+        const bool is_left_out =
+            is_poison ? wants_single || trial_.plan.is_serial : wants_single && !wanted.empty();
         const Role role = is_left_out ? Role::left_out : is_poison ? Role::poison : Role::expected;
         const std::uint32_t message = add(first + i, role, is_poison);
         if (is_left_out)
@@ -172,6 +173,10 @@ Messages Ledger::relocate() {
             }
         }
     }
+    for (const auto& [message, list] : before)
+        for (const Location& location : list)
+            if (!std::ranges::contains(locations_of(message), location.pattern, &Location::pattern))
+                left_places_[message].insert(location.pattern);
     has_much_data_ = items > much_data;
     timeline_.note_change(items);
     Messages moved = published();
@@ -204,7 +209,15 @@ Backlog Ledger::backlog() const {
         for (const Worker& worker : trial_.pool.workers())
             if (worker.is_served() && worker.touched.contains(message))
                 state.holders.push_back(worker.index);
+        if (left_places_.contains(message)) state.left_places = left_places_.at(message);
     }
+    const auto is_unfinished = [](const auto& each) {
+        return each.second.role == Role::expected &&
+               (each.second.is_missing || !each.second.has_effect);
+    };
+    if (trial_.worker_writes != nullptr && std::ranges::none_of(backlog.messages, is_unfinished))
+        if (const auto message = trial_.worker_writes->lacking_message(record))
+            backlog.messages.at(*message).is_missing = true;
     return backlog;
 }
 
@@ -238,27 +251,27 @@ void Ledger::count_effects(const std::function<void()>& meanwhile) {
     counted_at_ = trial_.time();
 }
 
-void Ledger::check_other_writes() {
-    const Messages expected = with_role(Role::expected);
-    std::set<Assumption>& assumptions = trial_.record.application
-                                            ? trial_.record.application->assumptions
-                                            : trial_.record.assumptions;
-    for (const model::Server* const server : trial_.servers.all())
-        for (const auto& [call, header] : assumed_keys_of(*server))
-            assumptions.insert(assume_key_header(without_path_ids(tracker_.generalised(call)),
-                                                 header, trial_.setup.claims));
-    if (trial_.setup.is_application() || expected.empty() || trial_.record.is_cut_short ||
-        trial_.record.ending == Record::Ending::undecided)
-        return;
-    if (!trial_.plan.fault) {
-        if (trial_.is_baseline()) trial_.other_writes.learn(published().size());
-        return;
+void Ledger::finish_writes() {
+    if (trial_.is_start_up()) return;
+    Record& record = trial_.record;
+    const TrialPlan& plan = trial_.plan;
+    std::vector<Write> calls;
+    for (model::Server* const server : trial_.servers.all()) {
+        record.assumptions.merge(assumptions_of(*server));
+        if (!trial_.is_baseline() || plan.is_probe || trial_.servers.is_broker(*server)) continue;
+        for (const model::Place& place : server->places())
+            for (const model::Item& item : place.items)
+                calls.push_back(write_of_call(*server, place, item));
     }
-    // The writes may name no message. Then the one that the fault has hit is the likeliest.
-    const std::uint32_t hit = trial_.plan.fault->at.message;
-    trial_.other_writes.check(published().size(),
-                              std::ranges::count(expected, hit) > 0 ? hit : expected.front(),
-                              trial_.record);
+    if (!calls.empty()) trial_.calibration.call_ids.learn(calls);
+    // After these faults, redeliver chooses how late a key comes again.
+    if (record.lasting || plan.has(Fault::published_twice) || plan.has(Fault::request_repeated))
+        std::erase_if(record.assumptions, [](const Assumption& each) {
+            return claim_in(each.claim)->claim == Claim::remembers_keys;
+        });
+    if (trial_.worker_writes != nullptr)
+        record.writes =
+            std::make_shared<const TrialWrites>(trial_.worker_writes->finish(trial_, tracker_));
 }
 
 void Ledger::count_before_step() {

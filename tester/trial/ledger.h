@@ -72,8 +72,8 @@ public:
     /// become older than --within.
     void count_before_step();
     void count_at_limit();
-    /// At the end of the trial of a worker.
-    void check_other_writes();
+    /// At the end of the trial: records the workers' writes, and the questions about their calls.
+    void finish_writes();
     /// Where the baseline leaves its finished messages, any finished message may stay.
     void learn_resting_places();
     /// Ends a trial in which this message comes again and again, and gets no further.
@@ -91,6 +91,8 @@ private:
     MessageTracker tracker_;
     std::vector<Entry> entries_;
     Locations locations_;
+    /// The patterns of the places that each message has been in, and has left again.
+    std::map<std::uint32_t, std::set<std::string>> left_places_;
     std::map<std::size_t, model::ConsumerGroups> groups_;
     std::chrono::microseconds counted_at_{0};
     bool is_single_ = false;

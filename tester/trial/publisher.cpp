@@ -14,12 +14,19 @@ namespace redeliver::tester {
 /// ahead. The others come together, as far as the worker's prefetch allows.
 void Publisher::publish_first_round() {
     Messages messages = take_postponed();
-    if (trial_.entry_style().pushes && !trial_.message.is_ordered() && !trial_.poison &&
-        !trial_.setup.is_producer) {
+    if (trial_.plan.is_serial || (trial_.entry_style().pushes && !trial_.message.is_ordered() &&
+                                  !trial_.poison && !trial_.setup.is_producer)) {
         const auto rest = std::ranges::upper_bound(messages, messages.front());
         second_round_.assign(rest, messages.end());
         messages.erase(rest, messages.end());
     }
+    publish(messages);
+}
+
+void Publisher::publish_second_round() {
+    const auto end = trial_.plan.is_serial ? second_round_.begin() + 1 : second_round_.end();
+    const Messages messages(second_round_.begin(), end);
+    second_round_.erase(second_round_.begin(), end);
     publish(messages);
 }
 

@@ -21,7 +21,7 @@ public:
     Messages take_postponed() { return std::exchange(postponed_, {}); }
     void publish_first_round();
     bool has_second_round() const { return !second_round_.empty(); }
-    void publish_second_round() { publish(std::exchange(second_round_, {})); }
+    void publish_second_round();
     void publish(const Messages& messages);
 
     /// Whether a message waits for its turn.
@@ -45,7 +45,7 @@ private:
     Ledger& ledger_;
     Caller& caller_;
     Messages postponed_;
-    /// They are published when the first message is finished.
+    /// They are published when the first message is finished, in a serial trial one at a time.
     Messages second_round_;
     Messages queued_;
     std::uint64_t last_turn_ = 0;

@@ -1,11 +1,10 @@
 #include "tester/trial/requests.h"
+#include "tester/trial/worker_writes.h"
 
 #include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
-
-#include "tester/effects/other_writes.h"
 
 namespace redeliver::tester {
 namespace {
@@ -431,7 +430,7 @@ void Requests::note_logged_write(ConnectionId id) {
         tap->note_change();
 }
 
-void Requests::note_other_writes(ConnectionId id) {
+void Requests::note_writes(ConnectionId id, const Worker& worker) {
     const Gate::Connection& connection = trial_.gate.at(id);
     ledger_.query_results().note(connection);
     // Another service may still be at the job of an earlier request.
@@ -444,14 +443,15 @@ void Requests::note_other_writes(ConnectionId id) {
         !trial_.seen.requests.is_background(exchanges_.at(id).shape) &&
         std::ranges::any_of(trial_.pool.workers(), is_called_sender))
         tap->note_write();
-    if (trial_.setup.is_application() || !ledger_.has_messages()) return;
+    if (trial_.worker_writes == nullptr || trial_.is_start_up()) return;
     const Exchange& exchange = exchanges_.at(id);
     // What comes between two jumps of the clock, and names no message, comes from a timer.
     const bool is_background =
         exchange.messages.empty() &&
-        (trial_.seen.requests.is_background(exchange.shape) || trial_.progress.is_skipping());
-    trial_.other_writes.note(*connection.server, id, connection.request, connection.reply,
-                             ledger_.tracker(), exchange.messages, is_background);
+        (!ledger_.has_messages() || trial_.seen.requests.is_background(exchange.shape) ||
+         trial_.progress.is_skipping());
+    trial_.worker_writes->note(trial_, ledger_.tracker(), id,
+                               {worker.name, ledger_.published().size(), is_background});
 }
 
 Step Requests::last_step(const Exchange& exchange, const Worker& worker,
@@ -498,7 +498,8 @@ std::string Requests::name_of(const Exchange& exchange, const model::Request& re
     if (exchange.is_inferred || (trial_.setup.is_application() && names_no_place))
         return inferred_name(request);
     const bool has_path = path_start(request.name) != std::string::npos;
-    return has_path ? without_path_ids(ledger_.tracker().generalised(request.name)) : request.name;
+    return has_path ? trial_.effects.place_name(ledger_.tracker().generalised(request.name))
+                    : request.name;
 }
 
 }  // namespace redeliver::tester

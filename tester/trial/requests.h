@@ -66,7 +66,7 @@ public:
     /// For a request after which its store's log is not known to be empty.
     void note_logged_write(ConnectionId id);
     /// For every executed request of a worker.
-    void note_other_writes(ConnectionId id);
+    void note_writes(ConnectionId id, const Worker& worker);
 
     /// Learns from a step of an application that has been executed.
     void learn_from_step(ConnectionId id);

@@ -99,7 +99,7 @@ void Trial::finish() {
     if (state_.is_baseline() && !state_.is_start_up() && !state_.plan.is_probe &&
         record.ending == Record::Ending::settled)
         state_.gate.expect_whole_requests();
-    ledger_.check_other_writes();
+    ledger_.finish_writes();
     state_.keep_shortcuts();
     state_.has_marked_workers |= state_.may_workers_be_busy() || requests_.loop().may_go_on();
     state_.record_times();
@@ -302,7 +302,7 @@ void Trial::finish_request(ConnectionId id, Worker& worker) {
         ledger_.relocate();
         return injector_.inject(*late_fault, id, worker);
     }
-    requests_.note_other_writes(id);
+    requests_.note_writes(id, worker);
     const bool is_log_empty =
         state_.writes != nullptr && state_.writes->note(state_, connection, worker, exchange.step);
     if (state_.writes != nullptr && !is_log_empty) requests_.note_logged_write(id);

@@ -39,8 +39,6 @@ struct Observations {
     std::set<std::string> reached;
     /// Places where only the name said that a message may stay.
     std::set<std::string> taken_for_dead_letters;
-    /// Places that were not chosen for effects because of their name, and showed a violation.
-    std::set<EffectPlace> disputed_effects;
     /// How long messages wait in each topic that a worker has forwarded them to.
     std::map<std::string, Milliseconds> retry_delays;
     ServiceTimes service_times;
@@ -82,8 +80,8 @@ struct PublishesThroughService : RunControl {};
 /// No service reads a queue or has a port, so only a schedule can give the application work.
 struct HasOnlySchedule : RunControl {};
 
-class OtherWrites;
 class SharedPublisher;
+class WorkerWrites;
 class WriteRecorder;
 
 /// Everything that outlives a trial.
@@ -97,7 +95,6 @@ struct TrialContext {
     Gate& gate;
     WorkerPool& pool;
     EffectCounter& effects;
-    OtherWrites& other_writes;
     MessageNumbers& numbers;
     Calibration& calibration;
     Shortcuts& shortcuts;
@@ -118,6 +115,8 @@ struct TrialContext {
     const std::map<Call, HttpCall>* prepared_calls = nullptr;
     /// Null unless the writes of this trial are compared.
     WriteRecorder* writes = nullptr;
+    /// Null in an application.
+    WorkerWrites* worker_writes = nullptr;
     /// Asked during the horizon of an application, with the trial so far. It may be empty.
     std::function<JumpPolicy(const Record&)> jump_policy = {};
 };

@@ -5,7 +5,8 @@
 
 #include "sim/ensure.h"
 
-#include "tester/effects/other_writes.h"
+#include "tester/servers/http_stub.h"
+#include "tester/trial/worker_writes.h"
 
 namespace redeliver::tester {
 
@@ -30,8 +31,11 @@ void TrialState::pass_server_time(sim::Duration time) {
 void TrialState::forget_last_trial() {
     gate.next_trial();
     effects.next_trial();
-    other_writes.next_trial();
-    for (model::Server* const server : servers.all()) server->next_trial();
+    for (model::Server* const server : servers.all()) {
+        server->next_trial();
+        use_call_ids(*server, calibration.call_ids);
+    }
+    if (worker_writes != nullptr && !is_start_up()) worker_writes->begin();
     for (Worker& worker : pool.workers()) {
         worker.next_trial();
         if (worker.stack_log && !is_start_up()) worker.stack_log->end_start();

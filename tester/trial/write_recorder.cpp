@@ -78,8 +78,7 @@ bool WriteRecorder::note(const TrialState& trial, const Gate::Connection& connec
         if (has_log || !write.clock) write.clock = now;
         write.cause = cause;
         write.writer = writer;
-        if (trial.is_start_up() || trial.plan.staging.watch_for.count() > 0)
-            write.process = worker.name;
+        write.process = worker.name;
         write.step = trial.record.steps.size();
         write.call = trial.record.application.value().calls.size();
         trial_.writes.push_back(std::move(write));

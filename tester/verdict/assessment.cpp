@@ -54,6 +54,7 @@ public:
         if (has_job_kept_failing()) check_failed_job();
         check_unfinished_work();
         if (record_.only_measures()) assess_limit(reference_.get(), record_);
+        result_.assumptions.insert_range(record_.assumptions);
         widen_assumptions();
         name_requests();
         for (const Assumption& each : result_.assumptions)
@@ -307,6 +308,7 @@ private:
         for (const TableDifference& each : result_.differences)
             excuse(result_, Rule::given_up_job, each.table);
         result_.stranded.clear();
+        record_.is_still_retried = job.is_retried;
         record_.given_up[1] = fmt::format("{}", fmt::join(job.marked_in, ", "));
         // The job may leave any values, but its repeated rows still need an answer.
         std::erase_if(result_.assumptions, [](const Assumption& each) {
@@ -366,9 +368,20 @@ private:
 
 Record assess(const TrialPlan& plan, Record record, const Setup& setup,
               const References& references, const RandomCells& random_cells) {
+    doubt_denied_assumptions(setup.claims, record);
     if (record.ending == Record::Ending::undecided) return record;
     Assessment(plan, setup, references, record).complete(random_cells);
     return record;
+}
+
+void doubt_denied_assumptions(const UserAnswers& answers, Record& record) {
+    for (const Assumption& each : record.assumptions) {
+        const auto answer = answers.find(each.claim);
+        if (answer == answers.end() || answer->second) continue;
+        record.ending = Record::Ending::undecided;
+        record.why =
+            fmt::format("you have answered no to '{}', so run redeliver test again", each.claim);
+    }
 }
 
 Ending ending_in(const Record& record) { return record.application.value().ending(); }

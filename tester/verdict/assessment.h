@@ -10,6 +10,10 @@ Record assess(const TrialPlan& plan, Record record, const Setup& setup,
               const References& references, const RandomCells& random_cells);
 
 /// These take the result of `assess`.
+/// A trial has taken its `Record::assumptions` for true. After a no, only a new trial has a
+/// verdict.
+void doubt_denied_assumptions(const UserAnswers& answers, Record& record);
+
 Ending ending_in(const Record& record);
 bool has_right_data(const Record& record);
 /// Whether the services have done the work of a probe.

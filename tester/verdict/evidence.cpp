@@ -8,13 +8,15 @@ namespace redeliver::tester {
 
 const TrialWrites& Observation::writes() const {
     static const TrialWrites none;
-    return result().writes ? *result().writes : none;
+    const auto& own = record.application ? record.application->writes : record.writes;
+    return own ? *own : none;
 }
 
 const Observation& Evidence::add(Observation trial) {
     sim::ensure(trial.parent <= trials_.size(),
                 "a trial comes after the one that has asked for it");
-    sim::ensure(trial.result().differences.empty(), "nothing in the evidence is a judgement");
+    sim::ensure(!trial.record.application || trial.result().differences.empty(),
+                "nothing in the evidence is a judgement");
     trial.id = trials_.size() + 1;
     const Observation& added = trials_.emplace_back(std::move(trial));
     by_purpose_[added.purpose].push_back(&added);

@@ -19,7 +19,8 @@ enum class Purpose : std::uint8_t {
     planned,
     /// Without a request: while the services are idle, and when they restart.
     idle,
-    /// Without faults. With a `serial_order` in its plan, it is a baseline of that order.
+    /// Without faults. With a `serial_order` in its plan, it is a baseline of that order. A
+    /// worker's baselines publish their messages one at a time.
     baseline,
     /// The same two, but they wait for the timers beyond the horizon.
     late_idle,
@@ -88,7 +89,7 @@ struct Observation : TrialRequest {
     bool is_undecided() const { return record.ending == Record::Ending::undecided; }
 };
 
-/// What was seen of the application besides single trials.
+/// What was seen of the program besides single trials.
 struct ApplicationFacts {
     /// Those of the last baseline.
     std::vector<Step> steps = {};
@@ -102,9 +103,15 @@ struct ApplicationFacts {
     std::set<std::string> changed_files = {};
     /// What has gone wrong in redeliver itself, such as an undo.
     std::set<std::string> own_failures = {};
+
+    // Only for workers. Both are patterns of `Write::place`.
+    /// The places whose rows a trial counts as its effects.
+    std::vector<std::string> effect_places = {};
+    /// The places that carry or track messages, and those whose last value a trial checks itself.
+    std::vector<std::string> queue_places = {};
 };
 
-/// All that the verdict on an application rests on.
+/// All that the verdict on a program rests on.
 class Evidence {
 public:
     Evidence() = default;

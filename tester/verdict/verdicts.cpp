@@ -5,14 +5,16 @@
 #include <fmt/format.h>
 
 #include "tester/checks/checks.h"
+#include "tester/endings/questions.h"
 #include "tester/endings/rules.h"
 #include "tester/history/overlap.h"
 
 namespace redeliver::tester {
 
 Verdict Verdicts::of(TrialId trial, Kind kind) const try {
-    Record record = conclude(evidence_.at(trial), kind);
-    record.application.value().trial = trial;
+    const Observation& observed = evidence_.at(trial);
+    Record record = observed.record.application ? conclude(observed, kind) : assessed(observed);
+    record.trial = trial;
     return record;
 } catch (const Missing& missing) {
     return missing.request;
@@ -153,8 +155,23 @@ const Observation& Verdicts::require(const TrialRequest& request) const {
 }
 
 Record Verdicts::assessed(const TrialPlan& plan, const Record& record) const {
+    if (!setup_.is_application()) return assessed_worker(plan, record);
     update_caches();
     return assess(plan, record, setup_, references_, random_cells_);
+}
+
+const OtherWrites& Verdicts::other_writes() const {
+    if (!other_writes_) other_writes_.emplace(evidence_, setup_);
+    return *other_writes_;
+}
+
+Record Verdicts::assessed_worker(const TrialPlan& plan, Record record) const {
+    doubt_denied_assumptions(setup_.claims, record);
+    if (is_denied(setup_.claims, Claim::may_be_dropped))
+        std::erase_if(record.given_up, [](const auto& each) { return each.second.empty(); });
+    if (!plan.is_serial && !evidence_.with(Purpose::planned).empty())
+        other_writes().check(plan, record);
+    return record;
 }
 
 void Verdicts::update_caches() const {

@@ -4,13 +4,14 @@
 #include <variant>
 
 #include "tester/verdict/assessment.h"
+#include "tester/verdict/other_writes.h"
 
 namespace redeliver::tester {
 
 /// A record for `judge`, or the next trial that is needed to get one.
 using Verdict = std::variant<Record, TrialRequest>;
 
-/// The verdicts on the trials of an application. Each is a pure function of the evidence and the
+/// The verdicts on the trials of a program. Each is a pure function of the evidence and the
 /// setup: nothing here starts a process, reads a clock or changes the evidence. The evidence may
 /// grow between two calls.
 class Verdicts {
@@ -29,6 +30,8 @@ public:
     /// does not ask for one, because it can only run right after the trial.
     bool wants_continuation(TrialId trial) const;
 
+    /// For workers. Call it only after the first planned trial and the baselines have been added.
+    const OtherWrites& other_writes() const;
     const References& references() const { return references_; }
     /// It has rows if the baseline itself repeats a write.
     Ending baseline_ending() const;
@@ -49,6 +52,7 @@ private:
     const Ending& ending_of(const Observation& trial) const;
     /// The trials with this ending that have asked for a trial with this purpose.
     std::vector<const Observation*> peers(const Ending& ending, Purpose purpose) const;
+    Record assessed_worker(const TrialPlan& plan, Record record) const;
     Record conclude(const Observation& trial, Kind kind) const;
     bool has_shared_quiet_wait(const Observation& trial) const;
     void require_orders(Record& record) const;
@@ -82,6 +86,7 @@ private:
     const Evidence& evidence_;
     const Setup& setup_;
     References references_{evidence_, setup_};
+    mutable std::optional<OtherWrites> other_writes_;
     /// Valid for one revision of the evidence.
     mutable std::size_t revision_ = 0;
     mutable RandomCells random_cells_;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "model/outlet.h"
+#include "tester/messages/call_names.h"
 #include "tester/messages/cells.h"
 #include "tester/messages/decoding.h"
 #include "tester/messages/request_history.h"
@@ -15,39 +16,6 @@
 
 namespace redeliver::tester {
 namespace {
-
-/// A member of the body keeps its name.
-void add_beside_body(Row& row, std::string column, std::string value) {
-    while (row.contains(column)) column.insert(0, "@");
-    row[column] = std::move(value);
-}
-
-/// Also a short one such as `7` or `o-7`. Only at the start is a digit the version of an API.
-bool is_id_in_path(const std::string& segment, std::string_view path_before) {
-    if (without_path_ids(" /" + segment) != " /" + segment) return true;
-    const std::size_t stem = segment.find_last_not_of("0123456789") + 1;
-    if (stem == segment.size()) return false;
-    if (stem > 0) return segment[stem - 1] == '-' || segment[stem - 1] == '_';
-    return path_before.contains('/') && !path_before.ends_with("/api");
-}
-
-/// `POST /users/42/mail` is a row of `POST /users/{id}/mail` with 42 in `path.1`.
-Write write_of_call(const std::string& name, const model::Item& call) {
-    Row row;
-    add_cell(row, "", call.value);
-    std::string place = name.substr(0, name.find('/'));
-    int ids = 0;
-    for (std::size_t at = place.size(), end = 0; at < name.size(); at = end) {
-        end = std::min(name.find('/', at + 1), name.size());
-        const std::string segment = name.substr(at + 1, end - at - 1);
-        const bool is_id = is_id_in_path(segment, place);
-        place += is_id ? "/{id}" : "/" + segment;
-        if (is_id) add_beside_body(row, fmt::format("path.{}", ++ids), segment);
-    }
-    return {.kind = name == "mail" ? Write::Kind::mail : Write::Kind::call,
-            .place = place,
-            .after = std::move(row)};
-}
 
 /// Celery announces there that a worker starts or stops, so every restart would be a finding.
 bool is_for_monitoring(std::string_view exchange) {
@@ -66,6 +34,15 @@ Write write_of_message(std::string_view broker, const model::OutgoingMessage& me
 }
 
 }  // namespace
+
+Write write_of_call(const model::Server& server, const model::Place& place,
+                    const model::Item& call) {
+    Row cells;
+    add_cell(cells, "", call.value);
+    Write write = write_of_call(place.name, std::move(cells));
+    write.headers = headers_of_call(server, call);
+    return write;
+}
 
 bool takes_from_queue(const model::Request& request) {
     return std::ranges::any_of(std::array{"POP", "LMOVE", "XREAD"},
@@ -159,8 +136,7 @@ std::vector<Write> ServerWrites::take_calls(model::Server& server, Source& sourc
     for (const model::Place& place : server.places())
         for (const model::Item& call : place.items)
             if (call.sequence > last) {
-                writes.push_back(write_of_call(place.name, call));
-                writes.back().headers = headers_of_call(server, call);
+                writes.push_back(write_of_call(server, place, call));
                 source.last_call = std::max(source.last_call, call.sequence);
             }
     return writes;

@@ -15,6 +15,10 @@ namespace redeliver::tester {
 
 class RedisWrites;
 
+/// For an item of a place of the kind `calls`.
+Write write_of_call(const model::Server& server, const model::Place& place,
+                    const model::Item& call);
+
 /// True for commands such as BRPOP, which deliver a message but have no `Request::meaning`.
 bool takes_from_queue(const model::Request& request);
 /// The `ids_in` the messages that a broker has just handed out with this reply.

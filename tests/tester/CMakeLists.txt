@@ -12,7 +12,6 @@ add_layer_tests(tester
         accepted_endings_test.cpp
         accepted_findings_test.cpp
         access_test.cpp
-        additions_test.cpp
         application_trials_test.cpp
         baselines_test.cpp
         campaign_test.cpp

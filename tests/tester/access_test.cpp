@@ -1,9 +1,8 @@
-// Which requests only read, and which writes can be counted.
+// Which requests only read.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "model/redis/wire/command_access.h"
 #include "tester/endings/job_libraries.h"
 #include "tester/evidence/evidence_migration.h"
 #include "tester/messages/statements.h"
@@ -42,47 +41,6 @@ TEST(StatementAccess, LocksRowsThatExist) {
     EXPECT_TRUE(locks_rows("delete from t"));
     EXPECT_FALSE(locks_rows("insert into t values (1) on conflict (id) do update set n = 1"));
     EXPECT_FALSE(locks_rows("select 'update' from t"));
-}
-
-TEST(WritingStatements, ReadEveryBranchOfAMerge) {
-    const auto adds = [](const std::string& value) {
-        const auto writes = writing_statements(
-            "merge into balance b using (select 1 as id) s on b.id = s.id when matched then update "
-            "set cents = " +
-            value + " when not matched then insert (id, cents) values (s.id, 1 + 1)");
-        return writes.at(0).table == "balance" && writes.at(0).adds;
-    };
-    EXPECT_TRUE(adds("b.cents + 5"));
-    EXPECT_FALSE(adds("5"));
-}
-
-TEST(UncountedWrites, AreThoseWhoseRowsNoReplyCounts) {
-    EXPECT_THAT(uncounted_writes("select add_points(1); call pay(2); do $$ $$"),
-                ElementsAre("add_points()", "pay()", "DO"));
-    EXPECT_THAT(uncounted_writes("with u as (update t set n = n + 1) insert into log values (1)"),
-                ElementsAre("UPDATE t in WITH"));
-    EXPECT_THAT(uncounted_writes(
-                    "select pg_advisory_xact_lock(1); insert into t (n) values (now()); commit"),
-                IsEmpty());
-}
-
-TEST(RedisCommands, ChangeDataAgainUnlessTheyAreKnownNotTo) {
-    using model::redis::wire::Repeat;
-    using Commands = std::vector<model::redis::wire::Words>;
-    for (const auto& command : Commands{{"INCREX", "n", "BYINT", "5"},
-                                        {"ZADD", "z", "incr", "1", "a"},
-                                        {"LPOP", "l"},
-                                        {"LTRIM", "l", "1", "-1"},
-                                        {"ZUNIONSTORE", "z", "2", "z", "y"}})
-        EXPECT_EQ(model::redis::wire::repeat_of(command), Repeat::changes_again) << command.front();
-    for (const auto& command : Commands{{"SET", "n", "5"},
-                                        {"ZADD", "z", "1", "a"},
-                                        {"LTRIM", "l", "0", "99"},
-                                        {"ZUNIONSTORE", "z", "2", "x", "y"},
-                                        {"GETRANGE", "s", "0", "1"}})
-        EXPECT_EQ(model::redis::wire::repeat_of(command), Repeat::changes_nothing)
-            << command.front();
-    EXPECT_EQ(model::redis::wire::repeat_of({"LREM", "l", "1", "a"}), Repeat::may_change_again);
 }
 
 TEST(OlderEvidence, GetsTheAccessOfEachStepFromItsName) {

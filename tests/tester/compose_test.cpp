@@ -455,12 +455,21 @@ TEST_F(Compose, TurnsOffTheReloadersThatItKnows) {
     }
 }
 
+TEST_F(Compose, NamesAVariableThatTurnsOnAReloader) {
+    draft(
+        "services:\n  a:\n    image: python\n    command: uvicorn a:b\n"
+        "    environment: [UVICORN_RELOAD=true]");
+    EXPECT_THAT(comments(), HasSubstr("Remove UVICORN_RELOAD"));
+}
+
 TEST_F(Compose, KeepsACommandWhoseReloaderItCannotTurnOff) {
     const std::map<std::string, bool> asks = {{"nodemon --exec ts-node app.ts", true},
                                               {"node --watch-path src app.js", true},
                                               {"node app.js --watch", true},
                                               {"tsx watch --include data app.ts", true},
                                               {"watchfiles shop.main", true},
+                                              {"sanic shop:app --dev", true},
+                                              {"air -c .air.toml", true},
                                               {"python manage.py runserver --noreload", false},
                                               {"flask db upgrade", false}};
     for (const auto& [written, is_asked] : asks) {

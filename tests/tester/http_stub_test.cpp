@@ -46,8 +46,6 @@ TEST_F(HttpStubTest, CountsAPutOnceIfOnlyItsTimeStampDiffers) {
         ask(http("PUT /articles/a-1", R"({"title": ")" + title + R"(", "at": ")" + time + "\"}"));
         return calls();
     };
-    stub = http_stub("done", {}, {}, repeat_rules({}, false));
-    stub->open(client, 0);
     stub->pass_client_time(std::chrono::minutes(5));
     EXPECT_EQ(put("Pumps", "2027-03-01T10:02:00Z"), 1U);
     EXPECT_EQ(put("Pumps", "2027-03-01T10:04:00Z"), 1U);
@@ -58,11 +56,11 @@ TEST_F(HttpStubTest, CountsAPutOnceIfOnlyItsTimeStampDiffers) {
 
 TEST_F(HttpStubTest, TakesAnotherHeaderForAKeyOnlyWhileItsValueStaysTheSame) {
     const auto counts = [&](const UserAnswers& answers, const std::string& header) {
-        stub = http_stub("done", {}, {}, repeat_rules(answers, true));
+        stub = http_stub("done", {}, {}, {.answers = answers, .assumes_keys = true});
         stub->open(client, 0);
         for (const char* const value : {"1", "1", "2"})
             ask(http("POST /captures", "o-1", header + ": " + value + "\r\n"));
-        return std::pair(calls(), assumed_keys_of(*stub).size());
+        return std::pair(calls(), assumptions_of(*stub).size());
     };
     using Counts = std::pair<std::size_t, std::size_t>;
     EXPECT_EQ(counts({}, "PayPal-Request-Id"), Counts(2, 1));

@@ -97,6 +97,57 @@ TEST(Questions, ANoteOnARowDoesNotEndIt) {
         EXPECT_EQ(api.says(moved(cells), fails), "carts may remain after a failed request?");
 }
 
+TEST(NoAlarm, AMeasuredDurationMayDifferAndAGivenOneMayNot) {
+    const auto report = [](const std::string& text) { return Writes{entry("reports", 1, text)}; };
+    const Application measures([&](int) { return report("was down for 0 seconds"); });
+    EXPECT_EQ(measures.says(report("was down for 0 seconds")), "");
+    Writes late = report("was down for 32 seconds");
+    late.front().cause = Write::Cause::unknown;
+    EXPECT_EQ(measures.says(late), "");
+    const Application promises([&](int) { return report("valid for 15 days"); });
+    EXPECT_EQ(promises.says(report("valid for 30 days")), "DIFFERENT");
+}
+
+TEST(NoAlarm, AStampMayDifferUnlessItIsEmptyOrInTheFuture) {
+    const auto paid = [](int n, const std::string& at) {
+        return Writes{insert("orders", {{"id", key(n)}, {"paid_at", at}})};
+    };
+    const Application api([&](int n) { return paid(n, time(n)); });
+    EXPECT_EQ(api.says(paid(later, time(later))), "");
+    EXPECT_NE(api.says(paid(later, "NULL")), "");
+    EXPECT_NE(api.says(paid(later, time(later, 30))), "");
+}
+
+TEST(NoAlarm, OnlyTheLastPutOfAUrlCounts) {
+    const auto put = [](const std::string& state) {
+        return insert("PUT /order", {{"state", state}}, Write::Kind::call);
+    };
+    const Application api([&](int) { return Writes{put("pending"), put("paid")}; });
+    EXPECT_EQ(api.says({put("pending"), put("paid"), put("pending"), put("paid")}), "");
+    EXPECT_NE(api.says({put("pending"), put("paid"), put("pending")}), "");
+}
+
+// Each trial may have the stub on another port.
+TEST(Questions, AHeaderThatDiffersBetweenCallsMayBeAKeyUnlessHttpDefinesIt) {
+    for (const auto& [header, verdict] :
+         {std::pair("x-once", "x-once of POST /hook is an idempotency key?"),
+          std::pair("host", "TWICE")}) {
+        const auto hook = [&](int n) {
+            Write call = insert("POST /hook", {{"order", key(n)}}, Write::Kind::call);
+            call.headers = {{header, std::to_string(n)}};
+            return call;
+        };
+        const Application api([&](int n) { return Writes{hook(n)}; });
+        EXPECT_EQ(api.says({hook(later), hook(later)}), verdict);
+    }
+}
+
+TEST(Questions, ASessionMayRemainAfterAFailedLogin) {
+    const auto session = [](int n) { return insert("sessions", {{"id", key(n)}}); };
+    const Application api([&](int n) { return Writes{session(n), order(n)}; });
+    EXPECT_EQ(api.says({session(later)}, fails), "sessions gets a row for each attempt?");
+}
+
 TEST(NoAlarm, TheStorageOfAJobLibraryIsAQueue) {
     const Write count = set("Redis bull:pay:id", "value", "1", "2");
     const Write job = entry("Redis bull:pay:wait", 1, "job");

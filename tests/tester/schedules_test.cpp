@@ -112,6 +112,19 @@ TEST_F(Schedules, MaySkipAWholeRun) {
     EXPECT_TRUE(excuses_missing_charges(2));
 }
 
+TEST_F(Schedules, MayCatchUpOnALateRunButNotRepeatOne) {
+    for (const Milliseconds extra : {65min, 75min}) {
+        trial.writes.clear();
+        for (const char* const name : {"ann", "bob"}) {
+            if (extra > 70min)
+                call(trial, "POST /charges", 10min, {{"customer", name}, {"invoice", "0"}});
+            hourly(trial, 70min, {{"customer", name}});
+            call(trial, "POST /charges", extra, {{"customer", name}, {"invoice", "99"}});
+        }
+        EXPECT_EQ(excuses_missing_charges(0), extra < 70min);
+    }
+}
+
 TEST_F(Schedules, MayNotSkipHalfARun) {
     hourly(trial, 10min, {{"customer", "ann"}});
     hourly(trial, 70min, {{"customer", "bob"}});

@@ -7,7 +7,6 @@
 
 #include "tester/campaign/baselines/flow_operations.h"
 #include "tester/campaign/trials/follow_ups.h"
-#include "tester/effects/other_writes.h"
 #include "tester/topology/built_in.h"
 #include "tester/trial/shared_publisher.h"
 #include "tests/cli/program.h"
@@ -118,7 +117,6 @@ private:
     Gate gate_{time_};
     PrivateNetwork network_{gate_, topology_, servers_, setup, nullptr};
     EffectCounter effects_{setup, {}, servers_.all()};
-    OtherWrites other_writes_{setup, effects_, servers_.all()};
     MessageNumbers numbers_{message_, folder_.path()};
     SharedPublisher publisher_;
     Calibration calibration_;
@@ -131,8 +129,8 @@ public:
     WorkerPool pool{time_, gate_, topology_, servers_, network_, {.is_application = true}};
     ApplicationJob job{
         *this,
-        {setup, topology_, message_, poison_, servers_, time_, gate_, pool, effects_, other_writes_,
-         numbers_, calibration_, shortcuts_, recoveries_, seen_, attend_, publisher_}};
+        {setup, topology_, message_, poison_, servers_, time_, gate_, pool, effects_, numbers_,
+         calibration_, shortcuts_, recoveries_, seen_, attend_, publisher_}};
     BaselineFacts facts;
     SharedWait shared_wait{job};
     Horizon horizon{job, facts.profile, shared_wait};

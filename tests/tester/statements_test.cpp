@@ -31,6 +31,8 @@ TEST(StatementName, IsNotTakenFromTextsAndComments) {
     EXPECT_EQ(statement_name("-- delete from a;\n/* commit; */ select ';commit' from b"),
               "SELECT b");
     EXPECT_EQ(statement_name("do $$ begin; commit; $$"), "DO");
+    EXPECT_EQ(statement_name("do $body$ begin; commit; $body$"), "DO");
+    EXPECT_EQ(statement_name(R"(select E'it\'s; commit' from b)"), "SELECT b");
 }
 
 TEST(StatementName, IsOfSeveralWhatMattersMost) {

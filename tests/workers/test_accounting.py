@@ -37,20 +37,20 @@ class WithAnswers(WithReview):
 class Essentials(WithAnswers):
     def test_doubled_balance_is_a_question_and_then_a_finding(self):
         arguments = (*self.payments(), *worker("balance", "wrong"))
-        texts = ["UPDATE balance is committed", "yes balance may be written twice", "1 question to answer"]
+        texts = ["balance.cents changes by", "yes balance may be written twice", "1 question to answer"]
         self.gives(2, texts, *arguments)
         self.answer("no balance may be written twice")
-        self.gives(1, ["TWICE", "it shows twice in balance"], *arguments)
+        self.gives(1, ["TWICE", "is written twice: balance.cents changes by"], *arguments)
         [case] = self.folder.glob("out/twice*.json")
         self.gives(1, ["TWICE"], "--case", str(case), *worker("balance", "wrong"))
 
     def test_right_balance_passes_and_is_listed(self):
-        self.gives(0, ["besides the effect: balance"], *self.payments(), *worker("balance"))
+        self.gives(0, ["'select id from payments', balance"], *self.payments(), *worker("balance"))
 
     def test_metric_passes_only_with_a_yes(self):
         self.gives(2, ["yes Redis handled may be written twice"], *KILLS, *worker("metric"))
         (self.folder / "older.txt").write_text("version 10\n")
-        self.gives(2, ["INCR handled is committed"], "--accept", "older.txt", *KILLS, *worker("metric"))
+        self.gives(2, ["Redis handled changes by"], "--accept", "older.txt", *KILLS, *worker("metric"))
         self.answer("yes Redis handled may be written twice")
         self.gives(0, ["answered: Redis handled may be written twice"], *KILLS, *worker("metric"))
 
@@ -62,13 +62,13 @@ class Essentials(WithAnswers):
 
 class Workers(WithAnswers):
     def test_balance_that_is_read_and_written_back(self):
-        self.gives(2, ["UPDATE balance is committed"], *self.payments(), *worker("balance_by_orm", "wrong"))
+        self.gives(2, ["balance.cents changes by"], *self.payments(), *worker("balance_by_orm", "wrong"))
         self.gives(0, [], *self.payments(), *worker("balance_by_orm"))
 
     def test_older_worker_file_gets_the_question(self):
         command = [str(word) for word in worker("metric")[1:]]
         (self.folder / "worker.json").write_text(json.dumps({"worker_file": 13, "command": command}))
-        self.gives(2, ["INCR handled is committed"], "worker.json", *KILLS)
+        self.gives(2, ["Redis handled changes by"], "worker.json", *KILLS)
 
     def test_quantity_of_two_is_one_effect(self):
         self.gives(0, ["3 effects"], *KILLS, *worker("quantity"))

@@ -135,7 +135,7 @@ class NoSilentPass(WithApplication):
         options = (*application("lost_header", "failed", "request-lost"), "--first")
         self.shows("DIFFERENT", "lacks the header account", *options, "--prepare", "true password=hunter33")
         self.assertNotIn(b"hunter", gzip.decompress((self.folder / "out/evidence.jsonl.gz").read_bytes()))
-        self.assertIn("hunter33", next(self.folder.glob("out/review/*.json")).read_text())
+        self.assertIn("password={secret-", next(self.folder.glob("out/review/*.json")).read_text())
 
     def test_copy_of_a_message_with_another_id(self):
         self.shows("TWICE", "with another event", *application("new_event_id", "request-repeated"))

@@ -10,7 +10,7 @@ from test_questions import WithReview
 from test_verdicts import HERE, ONE
 
 POST = "curl -fsS -X POST localhost:5000"
-KEY_ANSWER = "paypal-request-id is an idempotency key"
+KEY_ANSWER = "paypal-request-id of POST /captures is an idempotency key"
 
 
 def web(*arguments):
@@ -69,6 +69,8 @@ class RepeatedCalls(WithAcceptFile):
         same = (*self.KILLS, *worker("capture", "PayPal-Request-Id", "same"))
         self.gives(2, [f"yes {KEY_ANSWER}"], *same)
         self.answer(f"yes {KEY_ANSWER}")
+        self.gives(0, [], *same)
+        self.answer("yes PayPal-Request-Id is an idempotency key")
         self.gives(0, [], *same)
         changing = worker("capture", "PayPal-Request-Id", "random")
         self.gives(1, ["with another idempotency key"], *self.KILLS, *changing)

@@ -110,7 +110,7 @@ class NoVerdictFromAName(WithOneWorker):
 
     def test_ledger_named_like_attempts_or_failures(self):
         for name in ("attempts", "failed-payments"):
-            texts = ["inconclusive", f"the list '{name}' has a message twice or not at all"]
+            texts = ["inconclusive", f"Redis {name} gets 2 new items instead of 1"]
             self.gives(2, texts, *QUICK, *on_redis("appends_to", name))
         (self.folder / "redeliver-accept.txt").write_text("yes  Redis attempts may be written twice\n")
         self.gives(0, ["passed"], *QUICK, "--effects-in", "paid", *on_redis("appends_to", "attempts"))

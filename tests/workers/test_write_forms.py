@@ -37,11 +37,6 @@ def schema(is_unique=False):
     return f"drop table if exists marks; create table marks (id text primary key); {tables}"
 
 
-def uncounted(report):
-    """The gap that lists writes whose repeats cannot be seen. Another one lists those whose loss cannot."""
-    return [line for line in report.not_checked.splitlines() if "cannot count" in line]
-
-
 class WithForms(WithRows):
     def assert_named(self, pattern, names, *parts):
         """The pattern, with each name in place of {}, must occur in these parts of a report."""
@@ -96,7 +91,7 @@ class Redis(WithForms):
 
     def test_worker_doubles_a_write(self):
         report = self.report(2, *self.OPTIONS, *worker("redis", "doubled", *self.changing))
-        self.assert_named(self.KEY, self.changing, sorted(report.claims), uncounted(report))
+        self.assert_named(self.KEY, self.changing, sorted(report.claims))
 
     def test_worker_repeats_idempotent_writes(self):
         report = self.report(0, *self.OPTIONS, *worker("redis", "doubled", *self.idempotent))
@@ -148,8 +143,7 @@ class SqlOfAWorker(WithForms):
 
     def test_doubled_write_beside_the_effect(self):
         report = self.on_database(2, "marks", *worker("sql", "doubled", *SQL))
-        self.assert_named(self.TABLE, ["plain", "merge", "copy"], sorted(report.claims))
-        self.assert_named(self.TABLE, SQL, sorted(report.claims), uncounted(report))
+        self.assert_named(self.TABLE, SQL, sorted(report.claims))
 
     def test_idempotent_forms(self):
         report = self.on_database(
@@ -164,8 +158,8 @@ class SqlOfAWorker(WithForms):
                 self.assertEqual(report.kinds, {"LOST"})
 
     def test_split_transaction_loses_a_write_beside_the_effect(self):
-        report = self.on_database(0, "marks", *worker("sql", "split", *SQL))
-        self.assert_named(self.TABLE, SQL, report.not_checked)
+        report = self.on_database(2, "marks", *worker("sql", "split", *SQL))
+        self.assert_named(self.TABLE + " is best effort", SQL, sorted(report.claims))
 
     def test_repaired_worker(self):
         self.assert_row(self.on_database(0, "marks", *worker("sql", "repaired", *SQL)), "none twice", "held")

@@ -31,6 +31,14 @@ bool only_lacks(const Record& record, const Step& step, const Baseline& baseline
            !record.traits.contains(step) && std::ranges::all_of(record.steps, is_known);
 }
 
+/// A GET may send a message, and a second DELETE may get 404. Only the real receiver knows.
+bool is_unjudged_repeat(const Step& step, const Record& record, const Baseline& baseline) {
+    const auto traits = record.traits.find(step);
+    return (step.command.starts_with("GET ") || step.command.starts_with("DELETE ")) &&
+           traits != record.traits.end() && traits->second.server == "HTTP" &&
+           step.occurrence > 1 && !baseline.points.traits.contains(step);
+}
+
 /// Only an idle worker claims a message. With several messages all workers may be busy, and a
 /// claim then depends on which finishes first, so a trial with one message comes first. The trial
 /// with all of them shows a message that grows old while it waits in a batch.
@@ -420,8 +428,11 @@ bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::s
     if (!plan_.can_run(trial)) return false;
     const Record record = findings_.run_past_chance(trial);
     tried.push_back(outcome_of(trial, record));
-    for (const Step& step : record.steps)
+    for (const Step& step : record.steps) {
         if (step.message > 0) result_.recovery_steps.insert(step.name());
+        if (is_unjudged_repeat(step, record, result_.baseline))
+            result_.unjudged_repeats.insert(step.command);
+    }
     const Outcome outcome = tried.back().outcome;
     // Its only fault never fired, so it was a trial without faults.
     if (outcome == Outcome::not_reached && trial.then.empty()) {
@@ -546,16 +557,15 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
         tried.outcome = Outcome::not_reached;
     } else {
         tried.breaches = judge(record, plan_.expected);
-        tried.assumptions = record.assumptions;
+        tried.assumptions = assumptions_in(record);
         if (record.application) {
             tried.tolerated = record.application->tolerated;
             tried.excused = record.application->excused;
-            tried.assumptions = record.application->assumptions;
             tried.has_failed_request = !record.application->request_failure.empty();
         }
         // The limit of a lasting fault says what has become of its job.
         for (const auto& [message, place] : record.given_up)
-            if (!record.only_measures())
+            if (!record.only_measures() && !record.is_still_retried)
                 tried.tolerated.insert(
                     place.empty()
                         ? "a job that keeps failing is dropped, and redeliver sees no record of "

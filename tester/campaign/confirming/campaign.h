@@ -224,6 +224,8 @@ struct CampaignResult {
     std::set<Breach> without_faults;
     /// Names of steps in trials with faults.
     std::set<std::string> recovery_steps;
+    /// The GET and DELETE calls that a fault has made the program send again.
+    std::set<std::string> unjudged_repeats = {};
     bool is_planned = false;
     /// Whether long outages at steps were left out, because of the time that they take.
     bool skips_long_outages = false;

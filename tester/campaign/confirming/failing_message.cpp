@@ -23,6 +23,7 @@ std::pair<RowState, std::string> fate_of(const Record& record, const Step& step)
     const ApplicationResult result = record.application.value_or(ApplicationResult());
     const auto place = record.given_up.find(step.message);
     const bool is_given_up = place != record.given_up.end() && result.unfinished_jobs.empty();
+    if (record.is_still_retried) return {RowState::not_required, "it is still retried " + after};
     if (is_given_up && !place->second.empty())
         return {RowState::held, fmt::format("it ends in {} {}", masked(place->second), after)};
     // Nothing says what a worker that is no longer restarted would have done next.

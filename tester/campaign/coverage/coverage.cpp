@@ -142,14 +142,6 @@ void list_options(const CampaignResult& result, const CampaignPlan& plan, const 
 
 /// A name may choose a default, but the output must show it.
 void list_choices_by_name(const Usage& usage, std::vector<Gap>& gaps) {
-    for (const EffectPlace& place : usage.disputed_effects)
-        gaps.push_back(
-            {Gap::Kind::effects,
-             fmt::format(
-                 "{} has a message twice or not at all, and counts as no effect only because of "
-                 "its name: say what counts with --effects-in",
-                 text(place)),
-             true});
     for (const std::string& place : usage.taken_for_dead_letters)
         gaps.push_back({Gap::Kind::effects,
                         fmt::format("what becomes of messages in '{}', which is taken for a "
@@ -241,6 +233,11 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
              .limits_result = true});
     for (const std::string& place : usage.unchecked_effects)
         gaps.push_back({Gap::Kind::effects, place});
+    if (const Names& calls = result.unjudged_repeats; !calls.empty())
+        gaps.push_back(
+            {.kind = Gap::Kind::effects,
+             .text = "what the receiver does when these calls are sent again: " + listed(calls),
+             .names = calls});
     list_choices_by_name(usage, gaps);
     if (!usage.other_servers.empty())
         gaps.push_back(

@@ -52,8 +52,6 @@ struct Usage {
     std::map<std::string, bool> untested_inputs = {};
     /// Places where only the name said that a message may stay.
     std::set<std::string> taken_for_dead_letters = {};
-    /// Places that were not chosen for effects because of their name, and showed a violation.
-    std::set<EffectPlace> disputed_effects = {};
     bool was_restarted = false;
     /// Places that may show effects and are not checked, each with the reason.
     std::vector<std::string> unchecked_effects = {};
@@ -65,10 +63,8 @@ struct Usage {
     std::vector<Gap> own_gaps = {};
     /// The background requests that use a table or function of a database.
     std::set<std::string> background_statements = {};
-    /// For workers: the places that are named like failures and get every message of the baseline,
-    /// and those whose writes are counted besides the effects.
+    /// For workers: the places that are named like failures and get every message of the baseline.
     std::set<std::string> places_of_failures = {};
-    std::set<std::string> counted_places = {};
 };
 
 /// The first few, with commas between them.

@@ -56,8 +56,7 @@ void add_question(std::vector<Question>& all, const Question& question) {
 
 std::vector<Question> raise_questions(CampaignResult& campaign, const UserAnswers& answers) {
     std::vector<Question> all;
-    if (const auto& baseline = campaign.calm.application)
-        ask_about(baseline->assumptions, {}, answers, all);
+    ask_about(assumptions_in(campaign.calm), {}, answers, all);
     ask_about(campaign.baseline_assumptions, {}, answers, all);
     if (const std::optional<Tried>& trial = campaign.failing_message)
         ask_about(trial->assumptions, plan_of(*trial), answers, all);
@@ -74,8 +73,7 @@ std::vector<Question> raise_questions(CampaignResult& campaign, const UserAnswer
 
 std::set<std::string> claims_of(const CampaignResult& campaign) {
     std::set<std::string> claims;
-    if (const auto& baseline = campaign.calm.application)
-        for (const Assumption& each : baseline->assumptions) claims.insert(each.claim);
+    for (const Assumption& each : assumptions_in(campaign.calm)) claims.insert(each.claim);
     for (const Assumption& each : campaign.baseline_assumptions) claims.insert(each.claim);
     std::vector<Tried> trials = every_trial(campaign);
     if (campaign.failing_message) trials.push_back(*campaign.failing_message);

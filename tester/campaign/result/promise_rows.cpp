@@ -13,6 +13,7 @@
 #include "tester/endings/blind_spots.h"
 #include "tester/endings/questions.h"
 #include "tester/messages/message_template.h"
+#include "tester/verdict/other_writes.h"
 #include "tester/verdict/references.h"
 
 namespace redeliver::tester {
@@ -70,7 +71,7 @@ public:
         if (campaign_.failing_message) add_failing_message(*campaign_.failing_message);
         add_poison_option();
         add_shown_order();
-        run_.evidence ? add_places_of_application() : add_places_of_worker();
+        is_of_application() ? add_places_of_application() : add_places_of_worker();
         for (PromiseRow& each : rows_) {
             if (each.state != Shown::not_tested) continue;
             each.places.clear();
@@ -82,6 +83,7 @@ public:
     }
 
 private:
+    bool is_of_application() const { return run_.evidence && run_.setup.is_application(); }
     PromiseRow& row(Subject subject) { return rows_.at(static_cast<std::size_t>(subject)); }
 
     void add(Subject subject, Shown state, std::size_t trials, const std::string& reason = {}) {
@@ -188,8 +190,8 @@ private:
     }
 
     bool requires_order() const {
-        return run_.evidence ? run_.setup.requests.size() > 1
-                             : MessageTemplate(run_.setup.message).is_ordered();
+        return is_of_application() ? run_.setup.requests.size() > 1
+                                   : MessageTemplate(run_.setup.message).is_ordered();
     }
 
     void add_shown_order() {
@@ -206,7 +208,7 @@ private:
                 fmt::format(
                     "no overtaking showed in {} trial{}; to require order, use {{k}} in --message",
                     trials_with_order_, trials_with_order_ == 1 ? "" : "s"));
-        if (!requires_order() || !run_.evidence) return;
+        if (!requires_order() || !is_of_application()) return;
         // With several requests, a wrong order shows as other data.
         for (const Finding& finding : campaign_.findings)
             if (finding.plan.has(Fault::swapped) ||
@@ -227,9 +229,14 @@ private:
         if (places.empty()) places.insert(summary_.effects_from);
         row(Subject::none_lost).places = places;
         if (requires_order()) row(Subject::order).places = places;
-        for (const std::string& place : run_.usage.counted_places)
-            if (!is_answered_for(place).repeat) places.insert(place);
         row(Subject::none_twice).places = std::move(places);
+        if (run_.evidence && !is_of_application()) {
+            const OtherWrites::Coverage others = OtherWrites(*run_.evidence, run_.setup).coverage();
+            for (const std::string& place : others.with_losses)
+                if (!is_answered_for(place).loss) row(Subject::none_lost).places.insert(place);
+            for (const std::string& place : others.with_repeats)
+                if (!is_answered_for(place).repeat) row(Subject::none_twice).places.insert(place);
+        }
         // A producer cannot avoid sending again what was not acknowledged.
         if (run_.setup.is_producer)
             row(Subject::none_twice) = {Subject::none_twice,
@@ -288,7 +295,7 @@ private:
         if (subject != Subject::order || requires_order())
             return "no trial with a fault has passed";
         if (setup.is_scheduled) return "scheduled runs have no order";
-        if (run_.evidence) return "only one request is tested at a time (repeat --request)";
+        if (is_of_application()) return "only one request is tested at a time (repeat --request)";
         if (setup.publish) return "--publish decides what a message holds";
         return "the effects show no order; {k} in --message tests whether an older message can "
                "overwrite a newer one";

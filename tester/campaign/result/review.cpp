@@ -10,6 +10,7 @@
 #include "tester/campaign/result/promise_rows.h"
 #include "tester/campaign/result/unmatched_patterns.h"
 #include "tester/campaign/state/internal_error.h"
+#include "tester/endings/best_effort.h"
 #include "tester/endings/job_libraries.h"
 #include "tester/endings/questions.h"
 
@@ -65,6 +66,36 @@ void add_open_horizons(const StoredRun& run, std::vector<Gap>& gaps) {
                         .prevents_pass = true});
 }
 
+void list_other_writes(const StoredRun& run, CampaignResult& campaign, std::vector<Gap>& gaps) {
+    using Weight = GapList::Weight;
+    OtherWrites::Coverage places = OtherWrites(*run.evidence, run.setup).coverage();
+    const UserAnswers& answers = run.setup.claims;
+    std::set<std::string> denied;
+    for (const std::string& place : places.varying_totals) {
+        if (best_effort_answer(answers, place)) continue;
+        const std::string claim = claim_text(Claim::unchecked, place);
+        if (answers.contains(claim) && !answers.at(claim))
+            denied.insert(place);
+        else
+            campaign.baseline_assumptions.insert(
+                {place, claim,
+                 fmt::format("all messages add to {} by amounts that vary, so a lost update there "
+                             "cannot be seen (give them the same amount with --message)",
+                             place)});
+    }
+    GapList list;
+    list.list(Gap::Kind::effects, Weight::prevents_pass, denied,
+              "lost updates of totals that grow by varying amounts");
+    list.list(Gap::Kind::effects, Weight::limits_result, places.unchecked,
+              "lost or repeated writes in keys that expire, or where messages differ in what they "
+              "leave");
+    places.with_losses.merge(places.with_repeats);
+    list.list(Gap::Kind::effects, Weight::listed, places.with_losses,
+              "wrong values that no lost or repeated write explains");
+    if (!places.with_losses.empty()) list.all.back().is_general = true;
+    gaps.append_range(list.all);
+}
+
 void list_unmatched(const StoredRun& run, std::vector<Gap>& gaps) {
     const std::set<std::string> patterns =
         unmatched_patterns(run.setup, *run.evidence, run.usage.other_servers);
@@ -80,9 +111,11 @@ void list_libraries(const StoredRun& run, Summary& summary) {
     const References::Pointer reference = References(*run.evidence, run.setup).baseline();
     if (!reference) return;
     for (const JobLibrary* const library : reference->roles().libraries)
-        summary.notes.push_back(fmt::format(
-            "the storage of {} counts as a queue: its counters and events are not compared",
-            library->name));
+        if (std::string note = fmt::format(
+                "the storage of {} counts as a queue: its counters and events are not compared",
+                library->name);
+            !std::ranges::contains(summary.notes, note))
+            summary.notes.push_back(std::move(note));
 }
 
 }  // namespace
@@ -149,10 +182,13 @@ CampaignPlan plan_again(const StoredRun& run, const KnownBreaches& known, bool l
 Summary summarize(const StoredRun& run, const CampaignPlan& plan, CampaignResult& campaign) {
     Summary summary = run.summary;
     Usage usage = run.usage;
-    if (run.evidence)
-        for (Gap& gap : evidence_gaps(*run.evidence, run.setup))
-            usage.own_gaps.push_back(std::move(gap));
-    if (run.evidence) add_open_horizons(run, usage.own_gaps);
+    const bool is_of_application = run.evidence && run.setup.is_application();
+    if (is_of_application) {
+        usage.own_gaps.append_range(evidence_gaps(*run.evidence, run.setup));
+        add_open_horizons(run, usage.own_gaps);
+    } else if (run.evidence) {
+        list_other_writes(run, campaign, usage.own_gaps);
+    }
     summary.gaps = gaps_of(campaign, plan, run.setup, usage, run.faults_left_out);
     std::vector<PlannedFault> ignored;
     for (const PlannedFault& fault : plan.shard.select(campaign.whole_plan, ignored))
@@ -163,8 +199,8 @@ Summary summarize(const StoredRun& run, const CampaignPlan& plan, CampaignResult
     ask_about_failed_baseline(run, campaign, summary.gaps);
     summary.questions = raise_questions(campaign, run.setup.claims);
     list_answers(campaign, run.setup.claims, summary);
-    if (run.evidence) list_libraries(run, summary);
-    if (run.evidence) list_unmatched(run, summary.gaps);
+    if (is_of_application) list_libraries(run, summary);
+    if (is_of_application) list_unmatched(run, summary.gaps);
     summary.ignored = run.setup.ignored;
     if (!run.shard && !run.setup.has_flows()) require_a_fault(campaign, summary.gaps);
     summary.passes = passes(campaign, summary.gaps) && summary.questions.empty();

@@ -34,7 +34,6 @@ struct StoredRun {
     Summary summary = {};
     std::vector<Sources> sources = {};
 
-    /// Null for workers.
     std::shared_ptr<const Evidence> evidence = {};
     /// The trials that the campaign got. Jobs may have run others ahead, or twice.
     std::vector<TrialId> campaign = {};

@@ -6,6 +6,9 @@
 #include <fmt/format.h>
 
 #include "tester/campaign/state/evaluator.h"
+#include "tester/campaign/state/shared_evidence.h"
+#include "tester/messages/request_history.h"
+#include "tester/trial/worker_writes.h"
 
 namespace redeliver::tester {
 namespace {
@@ -65,10 +68,50 @@ void list_inputs(const Setup& setup, const Usage& usage, std::vector<Gap>& gaps)
          .limits_result = true});
 }
 
+/// As a pattern of `Write::place`.
+std::string pattern_of(const EffectPlace& place) {
+    using Kind = EffectPlace::Kind;
+    if (place.kind == Kind::call) return place.name;
+    const bool is_in_redis = place.kind != Kind::topic && place.kind != Kind::queue;
+    return (is_in_redis ? "Redis " : "* ") + masked(replaced(place.name, "{id}", "*"));
+}
+
+void describe_places(const EffectCounter& effects, const Setup& setup, ApplicationFacts& facts) {
+    for (const EffectPlace& place : effects.chosen())
+        facts.effect_places.push_back(pattern_of(place));
+    for (const std::string& key : effects.overwritten())
+        facts.queue_places.push_back("Redis " + replaced(masked(key), "{}", "*"));
+    for (const std::string& queue : effects.queues()) {
+        const std::string name = masked(queue);
+        for (const char* const server : {"Redis ", "Kafka ", "RabbitMQ ", "SQS "})
+            facts.queue_places.push_back(server + name);
+        // A queue library keeps its own records beside its queue.
+        if (setup.publish)
+            facts.queue_places.push_back(
+                fmt::format("Redis {}[:.]*", name.substr(0, name.find_first_of(":."))));
+    }
+}
+
+/// Only a trial that confirms a finding needs its page, and a worker's log may be large.
+Record without_page(Record record) {
+    record.logs.clear();
+    record.output.clear();
+    for (Event& event : record.events) event.tables.reset();
+    return record;
+}
+
 class MessageEvaluator final : public Evaluator {
 public:
     MessageEvaluator(TrialHost& host, const TrialContext& context)
-        : host_(host), setup_(context.setup), servers_(context.servers) {}
+        : host_(host),
+          setup_(context.setup),
+          servers_(context.servers),
+          effects_(context.effects),
+          writes_(context.servers, context.shared_time) {}
+
+    void copy_baseline(const Evaluator& other) override {
+        evidence_ = dynamic_cast<const MessageEvaluator&>(other).evidence_;
+    }
 
     void set_up() override { copy_databases(); }
     void before_start() override { copy_databases(); }
@@ -85,9 +128,49 @@ public:
         return record;
     }
 
+    /// Two serial trials show what varies. Three messages of each input show what each one adds.
+    std::vector<TrialPlan> further_baselines(const Record& first) override {
+        constexpr std::uint32_t messages_of_input = 3;
+        describe_places(effects_, setup_, evidence_->facts());
+        Evidence alone;
+        alone.facts = evidence_->facts();
+        alone.add({{}, first});
+        if (!OtherWrites(alone, setup_).needs_serial_trials()) return {};
+        const TrialPlan serial = {
+            .messages = messages_of_input * static_cast<std::uint32_t>(setup_.inputs.size() + 1) +
+                        (setup_.poison ? 1 : 0),
+            .is_serial = true};
+        return {serial, serial};
+    }
+
+    WorkerWrites* worker_writes() override { return &writes_; }
+
     Record observe(const TrialPlan& plan, std::uint32_t /*messages*/, const Loop& loop) override {
+        const auto lacking = [this, plan](const Record& record, const TrialWrites& writes) {
+            return evidence_->ask([&](const Verdicts& all) {
+                return all.other_writes().lacking_message(plan, record, writes);
+            });
+        };
+        const bool is_compared = plan.fault && !plan.has(Fault::always_fails);
+        writes_.watch_for(is_compared ? lacking : WorkerWrites::Lacking());
         return loop(plan, nullptr, {});
     }
+
+    Record assessed(const TrialPlan& plan, const Record& record) const override {
+        return evidence_->assessed(plan, record);
+    }
+
+    Record conclude(const TrialPlan& plan, Record record) override {
+        const TrialRequest request = {
+            .purpose = plan.is_serial ? Purpose::baseline : Purpose::planned, .plan = plan};
+        record.trial = evidence_->add({request, plan.confirms ? record : without_page(record)}).id;
+        return assessed(plan, record);
+    }
+
+    std::shared_ptr<const Evidence> evidence() const override {
+        return {evidence_, &evidence_->unlocked()};
+    }
+    std::shared_ptr<const Evidence> copy_of_evidence() const override { return evidence_->copy(); }
 
     bool clean_up(std::map<std::size_t, std::vector<model::Place>> used) override {
         for (model::Server* const broker : servers_.brokers()) {
@@ -113,12 +196,18 @@ private:
     /// A copy is never restored, because the messages of each trial have new keys.
     void copy_databases() {
         if (std::exchange(has_copies_, true)) return;
-        for (Store* const store : servers_.stores()) store->load(store->dump_original());
+        for (Store* const store : servers_.stores()) {
+            store->load(store->dump_original());
+            store->begin();
+        }
     }
 
     TrialHost& host_;
     const Setup& setup_;
     const ServerSet& servers_;
+    const EffectCounter& effects_;
+    WorkerWrites writes_;
+    std::shared_ptr<SharedEvidence> evidence_ = std::make_shared<SharedEvidence>(setup_);
     /// The places that the last start-up has made.
     std::set<std::string> start_places_;
     bool has_copies_ = false;

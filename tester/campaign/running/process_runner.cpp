@@ -91,7 +91,6 @@ TrialContext ProcessRunner::context() {
             gate_,
             pool_,
             effects_,
-            other_writes_,
             numbers_,
             calibration_,
             shortcuts_,
@@ -112,7 +111,6 @@ void ProcessRunner::copy_baseline(const ProcessRunner& other) {
     recoveries_ = other.recoveries_;
     seen_ = other.seen_;
     effects_.copy_choice(other.effects_);
-    other_writes_.copy_baseline(other.other_writes_);
     numbers_.start_after(other.numbers_);
     shared_publisher_.copy_baseline(other.shared_publisher_);
     has_checked_clock_ = true;
@@ -156,7 +154,6 @@ void ProcessRunner::turn_to(const FlowOperation& operation) {
 }
 
 void ProcessRunner::end_baseline() {
-    other_writes_.end_baseline();
     if (!before_faults_) before_faults_ = {calibration_, shortcuts_, seen_.requests};
 }
 
@@ -356,11 +353,17 @@ Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
         const bool is_silence = std::string_view(error.what()).starts_with("no effect");
         throw NotTestable(error.what(), is_silence ? telling_log(record) : nullptr);
     }
-    if (options_.setup.postgres) other_writes_.find_triggers(*servers_.stores().front());
     if (!message_.is_ordered() && !record.order.empty())
         set_order_aside(expected(), options_.setup.claims, record);
     calibration_.has_baseline = true;
     calibration_.has_free_sleep = record.has_free_sleep;
+    for (const TrialPlan& further : evaluator_->further_baselines(record)) {
+        // Its pace says nothing about that of other trials.
+        Knowledge before = {calibration_, shortcuts_, seen_.requests};
+        run_until_unspoilt(further);
+        calibration_ = std::move(before.calibration);
+        seen_.requests = std::move(before.requests);
+    }
     return record;
 }
 
@@ -396,6 +399,7 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
         [&](const TrialPlan& exact, WriteRecorder* writes, const auto& jump_policy) {
             TrialContext parts = context();
             parts.writes = writes;
+            parts.worker_writes = evaluator_->worker_writes();
             parts.jump_policy = jump_policy;
             parts.prepared_calls = evaluator_->prepared_calls();
             Trial trial(parts, exact, messages);
@@ -425,8 +429,6 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
     if (has_outrun_a_timer(plan, record, messages)) {
         must_repeat_ = true;
         can_keep_ = false;
-    } else if (record.ending != Record::Ending::undecided) {
-        seen_.disputed_effects.insert(effects_.disputed().begin(), effects_.disputed().end());
     }
     return record;
 }

@@ -9,7 +9,6 @@
 
 #include "tester/campaign/coverage/coverage.h"
 #include "tester/campaign/state/evaluator.h"
-#include "tester/effects/other_writes.h"
 #include "tester/history/record.h"
 #include "tester/sandbox/sandbox.h"
 #include "tester/trial/shared_publisher.h"
@@ -159,7 +158,6 @@ private:
     Gate gate_{time_};
     PrivateNetwork network_{gate_, options_.topology, servers_, options_.setup, sandbox_.get()};
     EffectCounter effects_;
-    OtherWrites other_writes_{options_.setup, effects_, servers_.all()};
     WorkerPool pool_;
     MessageNumbers numbers_;
     SharedPublisher shared_publisher_;

@@ -45,7 +45,6 @@ void ProcessRunner::learn_from(const Lessons& other) {
     seen_.reached.insert(theirs.reached.begin(), theirs.reached.end());
     seen_.taken_for_dead_letters.insert(theirs.taken_for_dead_letters.begin(),
                                         theirs.taken_for_dead_letters.end());
-    seen_.disputed_effects.insert(theirs.disputed_effects.begin(), theirs.disputed_effects.end());
     for (const auto& [topic, delay] : theirs.retry_delays) {
         auto& shortest = seen_.retry_delays.emplace(topic, delay).first->second;
         shortest = std::min(shortest, delay);
@@ -94,27 +93,17 @@ Usage ProcessRunner::usage(const Baseline& baseline) const {
                    .other_servers = seen_.other_servers,
                    .untested_inputs = std::move(untested),
                    .taken_for_dead_letters = seen_.taken_for_dead_letters,
-                   .disputed_effects = seen_.disputed_effects,
                    .was_restarted = seen_.was_restarted,
                    .unchecked_effects = effects_.unchecked(),
                    .commits_by_timer = calibration_.commit_delay > timing::commit_by_timer,
                    .has_worker_clock = pool_.has_clock(),
                    .background_statements = seen_.background_statements,
-                   .places_of_failures = effects_.places_of_failures(),
-                   .counted_places = other_writes_.places()};
+                   .places_of_failures = effects_.places_of_failures()};
     // A service may have tried the port of another before that listened.
     for (const auto& [service, port] : network_.ports())
         for (const char* const host : {"127.0.0.1", "[::1]"})
             usage.other_servers.erase(Peer{host, port}.text());
     usage.own_gaps = evaluator_->gaps(baseline, usage);
-    GapList other_writes;
-    other_writes.list(Gap::Kind::effects, GapList::Weight::limits_result,
-                      other_writes_.written_places(),
-                      "lost writes and wrong values besides the effect");
-    other_writes.list(Gap::Kind::effects, GapList::Weight::limits_result, other_writes_.uncounted(),
-                      "writes whose repeats redeliver cannot count (check them with --effects, or "
-                      "test an application with --service)");
-    usage.own_gaps.insert(usage.own_gaps.end(), other_writes.all.begin(), other_writes.all.end());
     // A write may also be the one step of a request that repeats too often to get more.
     std::set<std::string> writes = seen_.writes_without_step;
     for (const Step& step : baseline.points.steps) writes.erase(step.name());

@@ -58,13 +58,17 @@ public:
     virtual ~Evaluator() = default;
 
     /// Another job, with the same kind of evaluator, has run the trials without faults.
-    virtual void copy_baseline(const Evaluator& /*other*/) {}
+    virtual void copy_baseline(const Evaluator& other) = 0;
     virtual void set_up() {}
     /// No process runs, and the servers are empty.
     virtual void before_start() {}
     virtual void after_start(const Record& start) = 0;
     /// Runs the first trials without faults, and returns one of them.
     virtual Record learn(const TrialPlan& plan, std::uint32_t messages) = 0;
+    /// The trials that must follow `first` before any has a verdict. The effects are chosen by now.
+    virtual std::vector<TrialPlan> further_baselines(const Record& /*first*/) { return {}; }
+    /// Null unless it tests workers.
+    virtual WorkerWrites* worker_writes() { return nullptr; }
     /// With flows, these run the first trials in place of `learn`. Only an application has them.
     virtual FlowOperations& operations();
     virtual const std::map<Call, HttpCall>* prepared_calls() const { return nullptr; }
@@ -75,11 +79,9 @@ public:
     /// Runs a trial, and adds what else can be seen at its end.
     virtual Record observe(const TrialPlan& plan, std::uint32_t messages, const Loop& loop) = 0;
     /// What `judge` needs to say whether that trial alone shows trouble.
-    virtual Record assessed(const TrialPlan& /*plan*/, const Record& record) const {
-        return record;
-    }
+    virtual Record assessed(const TrialPlan& plan, const Record& record) const = 0;
     /// The same after the further trials that its verdict needs.
-    virtual Record conclude(const TrialPlan& /*plan*/, Record record) { return record; }
+    virtual Record conclude(const TrialPlan& plan, Record record) = 0;
     /// Runs the trials that the verdict on an earlier trial has come to need.
     virtual void complete(std::size_t /*trial*/) {}
     /// Takes back what the last trial has left in these places, and anywhere else. False if the
@@ -91,9 +93,8 @@ public:
     virtual void abandon_trial() {}
     /// What this way of judging has not tested.
     virtual std::vector<Gap> gaps(const Baseline& baseline, const Usage& usage) const = 0;
-    /// Null unless it tests an application.
-    virtual std::shared_ptr<const Evidence> evidence() const { return {}; }
-    virtual std::shared_ptr<const Evidence> copy_of_evidence() const { return {}; }
+    virtual std::shared_ptr<const Evidence> evidence() const = 0;
+    virtual std::shared_ptr<const Evidence> copy_of_evidence() const = 0;
 };
 
 std::unique_ptr<Evaluator> message_evaluator(TrialHost& host, const TrialContext& context);

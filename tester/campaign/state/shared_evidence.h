@@ -9,7 +9,8 @@
 
 namespace redeliver::tester {
 
-/// The evidence on one operation of an application, to which all jobs add their trials.
+/// The evidence on workers or on one operation of an application, to which all jobs add their
+/// trials.
 class SharedEvidence {
 public:
     explicit SharedEvidence(Setup setup) : setup_(std::move(setup)) {}
