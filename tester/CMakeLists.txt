@@ -165,6 +165,8 @@ add_folder_library(tester
         flows/survey.cpp
         history/calls.cpp
         history/call_ids.cpp
+        history/call_names.cpp
+        history/server_faults.cpp
         history/delayed_work.cpp
         history/ending.cpp
         history/fault.cpp
@@ -173,7 +175,6 @@ add_folder_library(tester
         history/record.cpp
         history/rows.cpp
         messages/cells.cpp
-        messages/call_names.cpp
         messages/charsets.cpp
         messages/decoding.cpp
         messages/job_ids.cpp

@@ -184,6 +184,14 @@ const TableDifference* Incident::damage_at(const Action& action) const {
 }
 
 bool Incident::has_wrong_rows(const Action& action) const {
+    if (const WrongWrite* const wrong = wrong_write_of(breach(), record())) {
+        const auto is_its_own = [&](const Write& write) {
+            return write.place == wrong->place && write.step == action.steps_begun;
+        };
+        return breaks(Promise::none_twice) &&
+               (action.touches(wrong->place) ||
+                (record().writes && std::ranges::any_of(record().writes->writes, is_its_own)));
+    }
     if (!compares_rows()) return breaks(Promise::none_twice) && action.traits.is_work;
     const TableDifference* const damage = damage_at(action);
     return damage != nullptr && std::ranges::any_of(damage->details, [](const RowDifference& row) {

@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 
 #include "tester/effects/increments.h"
-#include "tester/messages/call_names.h"
+#include "tester/history/call_names.h"
 #include "tester/messages/decoding.h"
 #include "tester/messages/request_history.h"
 

@@ -11,7 +11,7 @@
 #include "tester/endings/job_libraries.h"
 #include "tester/endings/parents.h"
 #include "tester/endings/values.h"
-#include "tester/messages/call_names.h"
+#include "tester/history/call_names.h"
 #include "tester/messages/request_history.h"
 
 namespace redeliver::tester {

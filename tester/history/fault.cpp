@@ -10,8 +10,7 @@
 #include "model/redis/wire/faults.h"
 #include "model/sqs/wire/faults.h"
 #include "tester/durations.h"
-#include "tester/servers/http_stub.h"
-#include "tester/servers/postgres_deadlock.h"
+#include "tester/history/server_faults.h"
 
 namespace redeliver::tester {
 namespace {

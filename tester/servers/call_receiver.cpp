@@ -7,7 +7,7 @@
 #include "tester/endings/questions.h"
 #include "tester/endings/repeated_calls.h"
 #include "tester/endings/values.h"
-#include "tester/messages/call_names.h"
+#include "tester/history/call_names.h"
 
 namespace redeliver::tester {
 namespace {

@@ -13,7 +13,8 @@
 #include "model/http/response.h"
 #include "tester/durations.h"
 #include "tester/endings/repeated_calls.h"
-#include "tester/messages/call_names.h"
+#include "tester/history/call_names.h"
+#include "tester/history/server_faults.h"
 #include "tester/messages/cells.h"
 #include "tester/messages/decoding.h"
 
@@ -22,30 +23,6 @@ namespace {
 
 using model::ConnectionId;
 using model::Response;
-
-constexpr model::WorkerFault failed_call = {
-    .name = "failed",
-    .sentence = "the HTTP stub answers {} with 503 and does nothing",
-    .before = model::inject_and_disturb};
-constexpr auto execute_call = [](model::FaultControls& controls) {
-    controls.inject();
-    controls.execute();
-};
-constexpr auto hold_its_reply = [](model::FaultControls& controls) { controls.hold_reply(); };
-constexpr model::WorkerFault slow_call = {
-    .name = "slow",
-    .sentence = "the HTTP stub answers {} only after a long time",
-    .before = execute_call,
-    .after = hold_its_reply,
-    .is_default = false};
-/// The same fault, but repeated work is a limit and no finding.
-constexpr model::WorkerFault slow_reply = {
-    .name = "slow reply",
-    .sentence = "the HTTP stub answers {} only after a long time",
-    .before = execute_call,
-    .after = hold_its_reply,
-    .needs_clock = true};
-constexpr std::array stub_faults = {failed_call, slow_call, slow_reply};
 
 std::string field_of(const model::http::Request& request, const std::string& name) {
     const auto found = request.fields.find(name);
@@ -341,8 +318,6 @@ private:
 };
 
 }  // namespace
-
-std::span<const model::WorkerFault> http_stub_faults() { return stub_faults; }
 
 std::set<Assumption> assumptions_of(const model::Server& server) {
     const auto* const stub = dynamic_cast<const HttpStub*>(&server);

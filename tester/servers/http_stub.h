@@ -2,12 +2,10 @@
 
 #include <memory>
 #include <set>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "model/server.h"
-#include "model/worker_fault.h"
 #include "tester/messages/cells.h"
 #include "tester/servers/call_receiver.h"
 #include "tester/servers/stub_answers.h"
@@ -28,7 +26,6 @@ inline constexpr const char* default_stub_answer = R"({"id": "1", "status": "suc
 std::unique_ptr<model::Server> http_stub(std::string answer = default_stub_answer,
                                          std::vector<StubAnswer> answers = {},
                                          std::set<std::string> hosts = {}, RepeatRules rules = {});
-std::span<const model::WorkerFault> http_stub_faults();
 /// See `CallReceiver`. These do nothing with any other server.
 std::set<Assumption> assumptions_of(const model::Server& server);
 void use_call_ids(model::Server& server, const CallIds& ids);

@@ -1,26 +1,12 @@
 #include "tester/servers/postgres_deadlock.h"
 
 #include <algorithm>
-#include <array>
 #include <vector>
 
 #include "sim/byte_order.h"
 
 namespace redeliver::tester {
 namespace {
-
-constexpr std::array postgres_table = {
-    model::WorkerFault{.name = "deadlock",
-                       .sentence = "PostgreSQL aborts {} with a deadlock error",
-                       .before = model::inject_and_disturb,
-                       .is_default = false},
-    model::WorkerFault{.name = "silent connection",
-                       .sentence = "the connections to PostgreSQL go silent {}",
-                       .before = [](model::FaultControls& controls) { controls.silence(); },
-                       .site = model::WorkerFault::Site::any_step,
-                       .if_executed = model::WorkerFault::IfExecuted::fires,
-                       .needs_clock = true,
-                       .is_default = false}};
 
 /// Each is a letter, a length of four bytes that counts itself, and a body.
 std::vector<std::string_view> split_postgres_messages(std::string_view bytes) {
@@ -38,8 +24,6 @@ std::string short_postgres_message(char kind, std::string_view body) {
 }
 
 }  // namespace
-
-std::span<const model::WorkerFault> postgres_faults() { return postgres_table; }
 
 std::string with_failing_statement(std::string_view messages) {
     using namespace std::string_view_literals;

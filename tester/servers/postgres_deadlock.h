@@ -1,15 +1,9 @@
 #pragma once
 
-#include <span>
 #include <string>
 #include <string_view>
-#include "model/worker_fault.h"
 
 namespace redeliver::tester {
-
-/// `deadlock`, which unlike a broken connection is an error that few libraries retry, and then
-/// `silent connection`.
-std::span<const model::WorkerFault> postgres_faults();
 
 /// Changes a client's messages so that their last statement fails. The server itself then aborts
 /// the transaction and skips to the next Sync, as after any error.

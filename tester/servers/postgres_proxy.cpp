@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "tester/durations.h"
+#include "tester/history/server_faults.h"
 #include "tester/process/child.h"
 #include "tester/process/not_testable.h"
 #include "tester/process/server_socket.h"

@@ -4,7 +4,7 @@
 #include <iterator>
 #include <ranges>
 
-#include "tester/messages/call_names.h"
+#include "tester/history/call_names.h"
 #include "tester/messages/cells.h"
 #include "tester/messages/request_history.h"
 
@@ -88,9 +88,9 @@ void WorkerWrites::add(Write write, const TrialState& trial, const MessageTracke
                 !held.empty())
                 write.before = std::move(held);
         }
-    } else if (write.kind == Write::Kind::row && write.place.starts_with("Redis ")) {
-        const Row& row = write.before ? *write.before : write.after.value();
-        write.place = "Redis " + masked(tracker.generalised(row.at("key")));
+    } else {
+        rename_by_key(write,
+                      [&](const std::string& key) { return masked(tracker.generalised(key)); });
     }
     write.messages = messages_named_by(write, trial.record.keys);
     trial_.writes.push_back(std::move(write));

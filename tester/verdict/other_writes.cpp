@@ -9,7 +9,7 @@
 
 #include "tester/endings/best_effort.h"
 #include "tester/endings/questions.h"
-#include "tester/messages/call_names.h"
+#include "tester/history/call_names.h"
 #include "tester/messages/message_template.h"
 #include "tester/messages/message_tracker.h"
 #include "tester/messages/request_history.h"
@@ -34,6 +34,9 @@ std::string difference_sentence(const Measure& measure, Number found, Number usu
     const std::string_view row = measure.place.starts_with("Redis ") ? "item" : "row";
     switch (measure.what) {
     case added:
+        if (measure.kind == Write::Kind::mail)
+            return fmt::format("the number of mails is {} instead of {}", number_text(found),
+                               number_text(usual));
         return times("gets", measure.kind == Write::Kind::row       ? fmt::format("new {}", row)
                              : measure.kind == Write::Kind::message ? "message"
                                                                     : "call");
@@ -43,7 +46,7 @@ std::string difference_sentence(const Measure& measure, Number found, Number usu
                            number_text(usual));
     case value:
         return times(fmt::format("ends as {} in", quoted_if_needed(measure.value, " ")), row);
-    default: return times("is set or added to", "time");
+    default: return times("is changed", "time");
     }
 }
 
@@ -59,6 +62,16 @@ bool has_bookkeeping_name(const Measure& measure) {
                                     Claim::may_remain, Claim::per_replica}) ||
            suggests(measure.column, {Claim::counts_attempts, Claim::holds_error, Claim::holds_lease,
                                      Claim::describes_attempt});
+}
+
+/// An answer that applications are asked for, and that allows more of this measure.
+std::optional<Assumption> narrow_answer(const Measure& measure, const UserAnswers& answers) {
+    if (measure.kind != Write::Kind::row) return {};
+    const Claim claim =
+        measure.what == Measure::What::added ? Claim::is_log : Claim::counts_attempts;
+    const auto answer = answers.find(claim_text(claim, cell_name_of(measure)));
+    if (answer == answers.end() || !answer->second) return {};
+    return Assumption{measure.place, answer->first};
 }
 
 }  // namespace
@@ -221,6 +234,7 @@ std::optional<Assumption> OtherWrites::question_about(const Difference& differen
     const Assumption twice = {place, claim_text(Claim::written_twice, place)};
     const auto answer = is_repeat ? answers.find(twice.claim) : answers.end();
     std::optional<Assumption> question = best_effort_answer(answers, place);
+    if (!question && is_repeat) question = narrow_answer(difference.measure, answers);
     if (!question && answer != answers.end()) {
         if (answer->second) question = twice;
     } else if (!question && !difference.is_damage && !denies_best_effort(answers, place)) {
@@ -275,10 +289,12 @@ void OtherWrites::check(const TrialPlan& plan, Record& record) const {
     std::set<std::pair<std::string, Direction>> reported;
     for (const Difference& each : differences_in(plan, record, *record.writes)) {
         const bool is_loss = each.direction == Direction::lost;
-        if ((is_loss ? lacks_effect : repeats_effect) ||
-            !reported.emplace(each.measure.place, each.direction).second)
-            continue;
-        if (std::optional<Assumption> question = question_about(each))
+        if (is_loss ? lacks_effect : repeats_effect) continue;
+        std::optional<Assumption> question = question_about(each);
+        // An answer about one column must not hide another.
+        const bool is_allowed = question && setup_.claims.contains(question->claim);
+        if (!is_allowed && !reported.emplace(each.measure.place, each.direction).second) continue;
+        if (question)
             record.assumptions.insert(*std::move(question));
         else
             (is_loss ? record.lost_writes : record.repeated_writes)

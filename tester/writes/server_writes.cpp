@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "model/outlet.h"
-#include "tester/messages/call_names.h"
+#include "tester/history/call_names.h"
 #include "tester/messages/cells.h"
 #include "tester/messages/decoding.h"
 #include "tester/messages/request_history.h"
@@ -42,6 +42,12 @@ Write write_of_call(const model::Server& server, const model::Place& place,
     Write write = write_of_call(place.name, std::move(cells));
     write.headers = headers_of_call(server, call);
     return write;
+}
+
+void rename_by_key(Write& write, const std::function<std::string(const std::string&)>& name_of) {
+    if (write.kind == Write::Kind::row && write.place.starts_with("Redis "))
+        write.place =
+            "Redis " + name_of((write.before ? *write.before : write.after.value()).at("key"));
 }
 
 bool takes_from_queue(const model::Request& request) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -18,6 +19,9 @@ class RedisWrites;
 /// For an item of a place of the kind `calls`.
 Write write_of_call(const model::Server& server, const model::Place& place,
                     const model::Item& call);
+
+/// If the write is to a key in Redis, gives its place the name that `name_of` makes of that key.
+void rename_by_key(Write& write, const std::function<std::string(const std::string&)>& name_of);
 
 /// True for commands such as BRPOP, which deliver a message but have no `Request::meaning`.
 bool takes_from_queue(const model::Request& request);

@@ -76,6 +76,17 @@ class Writes(WithRows):
     def test_one_of_two_increments_is_repeated(self):
         self.gives(1, ["TWICE", "total:"], "--first", *ONE, *KILLS, *consumer("repeats_the_tax"))
 
+    def test_harmless_call_is_not_blamed_for_another_write(self):
+        output = self.gives(1, ["Redis usage changes by"], "--first", *KILLS, *consumer("puts_and_adds"))
+        self.assertNotIn("repeats PUT", output)
+        self.assertNotIn("Idempotency-Key", output)
+
+    def test_narrow_answers_allow_only_their_column(self):
+        self.answer("yes Redis capture:{}.attempts counts attempts\nyes Redis job_log is a log")
+        options = ("--effects-in", "POST /charges", *ONE, *KILLS)
+        self.gives(0, ["counts attempts"], *options, *consumer("counts_and_logs"))
+        self.gives(2, ["capture:{}.cents"], *options, *consumer("counts_and_logs", "wrong"))
+
     def test_fresh_member_of_a_sorted_set(self):
         report = self.report(2, *ONE, *KILLS, *consumer("adds_a_fresh_member"))
         self.assertEqual(report.claims, {"Redis receipts may be written twice"})

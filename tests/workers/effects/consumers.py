@@ -60,6 +60,19 @@ def repeats_the_tax(order):
     redis("INCRBY", f"total:{order}", 19)
 
 
+def puts_and_adds(order):
+    call("PUT", f"/orders/{order}", {"status": "booked"})
+    atomically(["INCRBY", "usage", 999], ["EXPIRE", "usage", 90 * 86400])
+
+
+def counts_and_logs(order):
+    charge(order)
+    redis("HINCRBY", f"capture:{order}", "attempts", 1)
+    redis("RPUSH", "job_log", order)
+    if variant == "wrong":
+        redis("HINCRBY", f"capture:{order}", "cents", 999)
+
+
 def adds_a_fresh_member(order):
     charge(order)
     redis("ZADD", "receipts", 1, uuid.uuid4().hex)

@@ -1,4 +1,4 @@
-#include "tester/messages/call_names.h"
+#include "tester/history/call_names.h"
 
 #include <algorithm>
 #include <utility>
