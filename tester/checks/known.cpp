@@ -161,8 +161,9 @@ std::string KnownBreaches::text(bool is_proposal) const {
 
 void add_answers_about_workers(const KnownBreaches& file, KnownBreaches& known) {
     constexpr std::array kinds = {
-        Claim::written_twice, Claim::best_effort, Claim::may_be_dropped,  Claim::may_overtake,
-        Claim::real_work,     Claim::unchecked,   Claim::idempotency_key, Claim::remembers_keys};
+        Claim::written_twice,   Claim::best_effort, Claim::may_be_dropped,  Claim::may_overtake,
+        Claim::real_work,       Claim::unchecked,   Claim::idempotency_key, Claim::remembers_keys,
+        Claim::counts_attempts, Claim::is_log};
     for (const auto& [claim, is_true] : file.answers())
         if (std::ranges::contains(kinds, claim_in(claim)->claim)) known.answer(claim, is_true);
 }

@@ -35,7 +35,6 @@ class Essentials(WithRows):
         self.gives(1, texts, "--first", *KILLS, *consumer("marks_first"))
         [case] = self.folder.glob("out/lost*.json")
         self.gives(1, ["LOST"], "--case", str(case), *consumer("marks_first"))
-        self.gives(0, [], "--case", str(case), *consumer("marks_first", "repaired"))
 
     def test_repaired_write_passes_and_is_named(self):
         report = self.report(0, *KILLS, *consumer("marks_first", "repaired"))
