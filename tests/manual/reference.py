@@ -24,9 +24,9 @@ TARGETS = {
 # The program does not print the sentences of its worker faults, so they are read from the source.
 WORKER_FAULTS = {
     "any": "tester/history/fault.cpp",
-    "HTTP stub": "tester/servers/http_stub.cpp",
+    "HTTP stub": "tester/history/server_faults.h",
     "mail": "tester/servers/smtp_stub.cpp",
-    "PostgreSQL": "tester/servers/postgres_deadlock.cpp",
+    "PostgreSQL": "tester/history/server_faults.cpp",
     "Redis": "model/redis/wire/faults.h",
     "Kafka": "model/kafka/wire/faults.h",
     "RabbitMQ": "model/rabbitmq/wire/faults.h",

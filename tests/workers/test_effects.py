@@ -12,7 +12,8 @@ from test_verdicts import HERE, ONE
 
 TABLES = """drop table if exists credits, accounts; create table credits (id text primary key, order_id text);
 create table accounts (points int); insert into accounts values (0)"""
-SCHEMA = """create table deliveries (id uuid default gen_random_uuid(), name text primary key, sent bool default false);
+SCHEMA = """
+create table deliveries (id uuid default gen_random_uuid(), name text primary key, sent bool default false);
 create table events (name text primary key);
 create table attempts (name text references events, n int, status text, primary key (name, n));
 create table monitors (name text primary key, due timestamptz);
@@ -100,7 +101,9 @@ class Writes(WithRows):
     def test_reads_are_named_by_their_tables(self):
         report = self.on_database(0, *consumer("only_reads"))
         steps = {each["fault"]["command"] for each in report.document["tried"]}
-        self.assertEqual(steps, {"XREADGROUP", "SELECT credits", "DO", "SELECT accounts", "POST /charges", "XACK"})
+        self.assertEqual(
+            steps, {"XREADGROUP", "SELECT credits", "DO", "SELECT accounts", "POST /charges", "XACK"}
+        )
 
 
 class Calls(WithRows):

@@ -56,13 +56,19 @@ class Clients(WithRows):
         self.check(modes, *python("with_asyncpg.py"))
 
     def test_node_postgres(self):
-        self.check("simple parameters prepared binary limited cursor copy", "node", CLIENTS / "node/client.mjs")
+        self.check(
+            "simple parameters prepared binary limited cursor copy", "node", CLIENTS / "node/client.mjs"
+        )
 
     def test_pgx(self):
-        self.check("cache_statement cache_describe describe exec simple row batch copy", CLIENTS / "go/client")
+        self.check(
+            "cache_statement cache_describe describe exec simple row batch copy", CLIENTS / "go/client"
+        )
 
     def test_jdbc(self):
         self.check(JDBC_MODES, *java("preferQueryMode=extended"))
 
     def test_jdbc_with_simple_queries_and_rewritten_batches(self):
-        self.check("statement prepared keys batch", *java("preferQueryMode=simple&reWriteBatchedInserts=true"))
+        self.check(
+            "statement prepared keys batch", *java("preferQueryMode=simple&reWriteBatchedInserts=true")
+        )

@@ -36,7 +36,9 @@ def webhook(db):
 
 def attempts(db):
     with db.transaction():
-        for name, n in db.execute("select name, n from attempts where status = 'QUEUED' for update").fetchall():
+        for name, n in db.execute(
+            "select name, n from attempts where status = 'QUEUED' for update"
+        ).fetchall():
             try:
                 post(name, {"Idempotency-Key": name})
                 status = "SUCCESSFUL"
@@ -48,7 +50,9 @@ def attempts(db):
 
 def monitor(db):
     with db.transaction():
-        for (name,) in db.execute("update monitors set due = null where due < now() returning name").fetchall():
+        for (name,) in db.execute(
+            "update monitors set due = null where due < now() returning name"
+        ).fetchall():
             db.execute("insert into alarms (name) values (%s)", [name])
     for (alarm,) in db.execute("select id from alarms where not shown").fetchall():
         db.execute("update alarms set shown = true where id = %s", [alarm])

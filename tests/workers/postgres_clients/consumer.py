@@ -1,7 +1,7 @@
 """A stream consumer that lets another program write to PostgreSQL: consumer.py HABIT MODES COMMAND...
 
-That program reads lines of `MODE ARGUMENT`, and answers each with a line. The mode `plain` runs its argument as
-SQL, and answers with the count of rows. Every other mode makes one write to the table `by_MODE`, for an order.
+That program reads lines of `MODE ARGUMENT`, and answers each with a line. The mode `plain` runs its argument
+as SQL, and answers with the count of rows. Every other mode writes to the table `by_MODE`, for an order.
 
 lost      commits a mark that the order is done, and then each write
 doubled   makes its writes again for a repeat
