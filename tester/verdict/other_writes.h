@@ -51,7 +51,7 @@ private:
     bool is_effect(const std::string& place) const;
     bool is_cursor(const Measure& measure, const Record& record, const TrialWrites& writes) const;
     std::vector<Difference> differences_in(const TrialPlan& plan, const Record& record,
-                                           const TrialWrites& writes) const;
+                                           const TrialWrites& trial) const;
     std::optional<Assumption> question_about(const Difference& difference) const;
     std::uint32_t message_of(const Difference& difference, const TrialPlan& plan,
                              const Record& record, const TrialWrites& writes) const;
