@@ -64,6 +64,20 @@ bool has_bookkeeping_name(const Measure& measure) {
                                      Claim::describes_attempt});
 }
 
+/// Whether the baseline changes this cell in a way that neither an amount nor its last value shows,
+/// as when it fills the cell and empties it again.
+bool has_uncounted_change(const Measure& cell, const UsualAmounts& usual) {
+    using enum Measure::What;
+    if (cell.what != writes) return false;
+    const Amounts& first = usual.first();
+    const bool is_counted = first.contains(cell.with(moves))
+                                ? std::abs(first.at(cell.with(moves))) >= first.at(cell)
+                                : first.contains(cell.with(additions));
+    return !is_counted && std::ranges::none_of(first | std::views::keys, [&](const Measure& each) {
+        return each.what == value && each.with(writes) == cell && usual.shows_loss(each);
+    });
+}
+
 /// An answer that applications are asked for, and that allows more of this measure.
 std::optional<Assumption> narrow_answer(const Measure& measure, const UserAnswers& answers) {
     if (measure.kind != Write::Kind::row) return {};
@@ -324,6 +338,18 @@ OtherWrites::Coverage OtherWrites::coverage() const {
             (!coverage.with_repeats.contains(measure.place) &&
              measure.kind != Write::Kind::message))
             coverage.unchecked.insert(measure.place);
+    for (const auto& [measure, amount] : usual_.first())
+        if (!is_effect(measure.place) && !coverage.unchecked.contains(measure.place) &&
+            has_uncounted_change(measure, usual_))
+            coverage.unchecked.insert(cell_name_of(measure));
+    // A row that its message adds and deletes again leaves no amount.
+    for (const Write& write : first.writes().writes)
+        if (write.cause == Write::Cause::step && !write.after && !usual_.is_left_out(write.place) &&
+            !usual_.shows_loss({.place = write.place,
+                                .what = Measure::What::removed,
+                                .kind = write.kind,
+                                .is_named = !write.messages.empty()}))
+            coverage.unchecked.insert(write.place);
     for (const std::string& place : first.writes().temporary_places)
         if (!usual_.is_left_out(place)) coverage.unchecked.insert(place);
     std::erase_if(coverage.unchecked, [&](const std::string& place) { return is_effect(place); });
