@@ -108,11 +108,16 @@ private:
                      : 1;
         const Write& first = *writes.front();
         const Write& last = *writes.back();
-        if (messages == 0 || (!first.before && !last.after) || is_left_out(origin.place)) return;
+        if (messages == 0 || is_left_out(origin.place)) return;
         const Measure row = {.place = origin.place, .kind = origin.kind, .is_named = is_named};
-        if (!first.before) amounts_[row] += static_cast<Number>(messages);
-        if (!last.after) amounts_[row.with(MeasureKind::removed)] += static_cast<Number>(messages);
-        if (last.after) add_cells(row, static_cast<Number>(messages), writes);
+        const auto amount = static_cast<Number>(messages);
+        if (!last.after) {
+            amounts_[row.with(first.before ? MeasureKind::removed : MeasureKind::cleared)] +=
+                amount;
+            return;
+        }
+        if (!first.before) amounts_[row] += amount;
+        add_cells(row, amount, writes);
     }
 
     void add_cells(Measure measure, Number messages, const std::vector<const Write*>& writes) {
@@ -136,10 +141,9 @@ private:
                 if (is_shared) continue;
             }
             constexpr std::size_t longest_value = 64;
-            if (!last.contains(column) || last.at(column).size() > longest_value) continue;
             Measure value = measure.with(MeasureKind::value);
-            value.value = last.at(column);
-            amounts_[value] += messages;
+            value.value = last.contains(column) ? last.at(column) : "NULL";
+            if (value.value.size() <= longest_value) amounts_[value] += messages;
         }
     }
 
@@ -179,7 +183,8 @@ private:
 }  // namespace
 
 Measure Measure::with(What other) const {
-    const bool is_about_rows = other == What::added || other == What::removed;
+    const bool is_about_rows =
+        other == What::added || other == What::removed || other == What::cleared;
     return {place, other, kind, is_named, is_about_rows ? "" : column};
 }
 

@@ -20,6 +20,8 @@ struct Measure {
         /// Rows, calls or messages that are new at the end, and older rows that are gone.
         added,
         removed,
+        /// Rows that were added and then deleted again, such as a reservation.
+        cleared,
         /// The sum of the steps of a number in rows that name no message.
         total,
         /// How many of those steps go up, less those that go down.

@@ -41,6 +41,7 @@ std::string difference_sentence(const Measure& measure, Number found, Number usu
                              : measure.kind == Write::Kind::message ? "message"
                                                                     : "call");
     case removed: return times("loses", row);
+    case cleared: return times("keeps", fmt::format("new {}", row));
     case total:
         return fmt::format("{} changes by {} instead of {}", name, number_text(found),
                            number_text(usual));
@@ -64,8 +65,7 @@ bool has_bookkeeping_name(const Measure& measure) {
                                      Claim::describes_attempt});
 }
 
-/// Whether the baseline changes this cell in a way that neither an amount nor its last value shows,
-/// as when it fills the cell and empties it again.
+/// Whether the baseline changes this cell in a way that neither an amount nor its last value shows.
 bool has_uncounted_change(const Measure& cell, const UsualAmounts& usual) {
     using enum Measure::What;
     if (cell.what != writes) return false;
@@ -76,6 +76,12 @@ bool has_uncounted_change(const Measure& cell, const UsualAmounts& usual) {
     return !is_counted && std::ranges::none_of(first | std::views::keys, [&](const Measure& each) {
         return each.what == value && each.with(writes) == cell && usual.shows_loss(each);
     });
+}
+
+/// Whether a new row at the end means that its deletion was lost. A baseline may leave one too, as
+/// for its poison message.
+bool shows_leftover(const Measure& cleared, const UsualAmounts& usual) {
+    return usual.shows_loss(cleared) && !usual.first().contains(cleared.with(Measure::What::added));
 }
 
 /// An answer that applications are asked for, and that allows more of this measure.
@@ -107,6 +113,10 @@ public:
     /// A cell that is merely overwritten once less, or once more, is no difference.
     std::optional<Direction> direction_of(const Measure& measure) const {
         using enum Measure::What;
+        if (measure.what == cleared)
+            return shows_leftover(measure, usual_) && has_more(measure.with(added))
+                       ? std::optional(Direction::lost)
+                       : std::nullopt;
         const Measure changes = measure.with(writes);
         const bool is_alone =
             measure.what == added || measure.what == removed || measure.what == total;
@@ -128,8 +138,10 @@ public:
     }
 
     std::string sentence_of(const Measure& measure) const {
-        const Number found = amount_in(amounts_.back(), measure);
-        const UsualAmounts::Range range = usual_.range_of(measure, workload_);
+        const Measure counted =
+            measure.what == Measure::What::cleared ? measure.with(Measure::What::added) : measure;
+        const Number found = amount_in(amounts_.back(), counted);
+        const UsualAmounts::Range range = usual_.range_of(counted, workload_);
         return difference_sentence(measure, found, found < range.least ? range.least : range.most);
     }
 
@@ -228,10 +240,12 @@ std::vector<OtherWrites::Difference> OtherWrites::differences_in(const TrialPlan
                               : measure.what == value && is_repeat
                                   ? measure.is_named && replaces_content(measure.place)
                                   : measure.is_named;
+        // Only the user knows whether a row that was left behind does harm.
+        const bool is_leftover = measure.what == cleared;
         const bool is_hinted = is_of_effect ? has_bookkeeping_name({.column = measure.column})
                                             : are_effects_named || has_bookkeeping_name(measure);
         all.push_back({measure, *direction, amounts.sentence_of(measure),
-                       is_clear && !is_hinted && !may_be_skipped});
+                       is_clear && !is_hinted && !may_be_skipped && !is_leftover});
     }
     // Only the first difference of a place is shown, and a total says the most.
     std::ranges::stable_sort(all, {}, [](const Difference& each) {
@@ -325,6 +339,7 @@ OtherWrites::Coverage OtherWrites::coverage() const {
         if (is_effect(measure.place) || (measure.what == Measure::What::moves &&
                                          is_cursor(measure, first.record, first.writes())))
             continue;
+        if (measure.what == Measure::What::cleared && !shows_leftover(measure, usual_)) continue;
         if (usual_.shows_loss(measure)) coverage.with_losses.insert(measure.place);
         if (usual_.shows_repeat(measure)) coverage.with_repeats.insert(measure.place);
         // Messages can lose each other's updates only if there are several.
@@ -342,14 +357,11 @@ OtherWrites::Coverage OtherWrites::coverage() const {
         if (!is_effect(measure.place) && !coverage.unchecked.contains(measure.place) &&
             has_uncounted_change(measure, usual_))
             coverage.unchecked.insert(cell_name_of(measure));
-    // A row that its message adds and deletes again leaves no amount.
-    for (const Write& write : first.writes().writes)
-        if (write.cause == Write::Cause::step && !write.after && !usual_.is_left_out(write.place) &&
-            !usual_.shows_loss({.place = write.place,
-                                .what = Measure::What::removed,
-                                .kind = write.kind,
-                                .is_named = !write.messages.empty()}))
-            coverage.unchecked.insert(write.place);
+    for (const auto& [measure, amount] : usual_.first())
+        if (measure.what == Measure::What::cleared
+                ? !shows_leftover(measure, usual_)
+                : measure.what == Measure::What::removed && !usual_.shows_loss(measure))
+            coverage.unchecked.insert(measure.place);
     for (const std::string& place : first.writes().temporary_places)
         if (!usual_.is_left_out(place)) coverage.unchecked.insert(place);
     std::erase_if(coverage.unchecked, [&](const std::string& place) { return is_effect(place); });

@@ -73,6 +73,15 @@ class Writes(WithRows):
         arguments = ("--first", "--workers", "2", "--messages", "4", *only("killed-after"))
         self.gives(1, ["LOST", "Redis balance", "without any fault"], *arguments, *consumer("writes_back"))
 
+    def test_lost_removal_of_what_the_message_has_added(self):
+        options = ("--effects-in", "paid:{}", *ONE, *KILLS)
+        for variant, seen in (("row", "holds keeps 1 new item"), ("field", "order:{}.hold ends as NULL")):
+            with self.subTest(variant):
+                self.gives(2, [seen], *options, *consumer("clears_its_hold", variant))
+        self.assertNotIn(
+            "holds", self.report(0, *options, *consumer("clears_its_hold", "repaired")).not_checked
+        )
+
     def test_one_of_two_increments_is_repeated(self):
         self.gives(1, ["TWICE", "total:"], "--first", *ONE, *KILLS, *consumer("repeats_the_tax"))
 

@@ -47,6 +47,23 @@ def marks_first(order):
         redis("INCRBY", "balance", 999)
 
 
+def clears_its_hold(order):
+    """A retry finds the order paid, and so never clears what the first attempt has left."""
+    if redis("EXISTS", f"paid:{order}"):
+        return
+    if variant == "field":
+        redis("HSET", f"order:{order}", "seat", 7, "hold", "yes")
+        clear = ["HDEL", f"order:{order}", "hold"]
+    else:
+        redis("SADD", "holds", order)
+        clear = ["SREM", "holds", order]
+    if variant == "repaired":
+        atomically(["SET", f"paid:{order}", 1], clear)
+    else:
+        redis("SET", f"paid:{order}", 1)
+        redis(*clear)
+
+
 def writes_back(order):
     """Two workers can read the same balance, also without a fault."""
     balance = int(redis("GET", "balance") or 0)
