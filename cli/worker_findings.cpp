@@ -70,23 +70,22 @@ void write_evidence_file(tester::StoredRun run, const std::string& typed, const 
 WorkerFiles::WorkerFiles(const TestOptions& options, Use use)
     : options_(options), use_(use), folder_(results_folder(options)) {}
 
-/// Returns a subfolder for `name`. A folder left by an earlier run is reused. A folder modified
-/// since this run began belongs to another finding, so the name gets a number, as in `name.2`.
+/// Returns a subfolder for `name`. A folder left by an earlier run is reused. If another finding
+/// of this run has it, the name gets a number, as in `name.2`.
 fs::path WorkerFiles::claim_folder(const std::string& name) const {
     for (int number = 1;; ++number) {
         const fs::path folder =
             (fs::path(folder_) / (number == 1 ? name : fmt::format("{}.{}", name, number)))
                 .lexically_normal();
+        if (!claimed_->insert(folder).second) continue;
         std::error_code error;
         if (fs::create_directories(folder, error) || error) return folder;
-        if (fs::last_write_time(folder, error) >= began_) continue;
         if (!are_for_review()) {
             remove_attachments(folder);
             for (const auto& entry : fs::directory_iterator(folder, error))
                 if (name == examples_folder && entry.path().stem().string().starts_with("trial-"))
                     remove_output(entry.path());
         }
-        fs::last_write_time(folder, fs::file_time_type::clock::now(), error);
         return folder;
     }
 }

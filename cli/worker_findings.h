@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -35,7 +36,7 @@ public:
     /// The files for one HTTP request of a --flow script, within the run `whole`.
     WorkerFiles(const TestOptions& options, const WorkerFiles& whole)
         : WorkerFiles(options, whole.use_) {
-        began_ = whole.began_;
+        claimed_ = whole.claimed_;
     }
 
     bool are_for_review() const { return use_ == Use::review; }
@@ -70,7 +71,9 @@ private:
     const TestOptions& options_;
     Use use_;
     std::string folder_;
-    std::filesystem::file_time_type began_ = std::filesystem::file_time_type::clock::now();
+    /// The subfolders that this run has used.
+    std::shared_ptr<std::set<std::filesystem::path>> claimed_ =
+        std::make_shared<std::set<std::filesystem::path>>();
 };
 
 }  // namespace redeliver::cli
