@@ -20,7 +20,6 @@
 #include "reports/text/paragraph.h"
 #include "tester/campaign/result/operation_merge.h"
 #include "tester/campaign/result/review.h"
-#include "tester/causes/cause_table.h"
 #include "tester/evidence/evidence_file.h"
 #include "tester/topology/given_secrets.h"
 #include "tester/topology/worker_file.h"
@@ -44,23 +43,6 @@ std::string rules_text(const ReviewOptions& options, const reports::Look& look) 
         text +=
             reports::paragraph(rule.name, rule.name, margin,
                                fmt::format("{} Example: {}", rule.sentence, rule.example), look);
-    return text;
-}
-
-std::string causes_text(const ReviewOptions& options, const reports::Look& look) {
-    const auto title_of = [](const tester::CauseRow& row) {
-        return fmt::format(fmt::runtime(row.title), "A", "B", fmt::arg("service", "a service"));
-    };
-    if (options.is_json)
-        return json_text(
-            reports::json_list(tester::every_cause(), [&](const tester::CauseRow& row) {
-                return reports::Json{
-                    {"name", row.name}, {"title", title_of(row)}, {"lesson", row.lesson}};
-            }));
-    constexpr std::size_t margin = 23;
-    std::string text;
-    for (const tester::CauseRow& row : tester::every_cause())
-        text += reports::paragraph(row.name, row.name, margin, title_of(row), look);
     return text;
 }
 
@@ -160,6 +142,7 @@ tester::Result judge_in_dialog(TestOptions& test, tester::StoredRun& run, Stream
         follow(dialog.offer_findings(result, accepted_now(test)));
         follow(dialog.offer_endings(result));
     }
+    if (test.accepted || run.setup.is_application()) follow(dialog.offer_windows(result));
     // Ask again, because a trial that is now accepted may raise a new question.
     follow(dialog.ask_questions(result.summary));
     if (has_changed)
@@ -236,14 +219,13 @@ void add_review_syntax(Syntax command, ReviewOptions& options) {
     command.flag("--json", options.is_json, "print one JSON document");
     command.flag("--verbose", options.is_verbose, "also print which rule excused which difference");
     command.flag("--rules", options.lists_rules, "list the rules that can excuse a difference");
-    command.flag("--causes", options.lists_causes, "list the bugs that redeliver recognises");
     command.teach(help::after_review);
 }
 
 ExitCode review(const ReviewOptions& typed, Streams& streams) {
     const ReviewOptions options = with_source(typed);
-    if (options.lists_rules || options.lists_causes) {
-        streams.out.print((options.lists_rules ? rules_text : causes_text)(options, streams.look));
+    if (options.lists_rules) {
+        streams.out.print(rules_text(options, streams.look));
         return ExitCode::as_expected;
     }
     // Older evidence has secrets that were not recognised then.

@@ -24,7 +24,6 @@ struct ReviewOptions {
     bool is_json = false;
     bool is_verbose = false;
     bool lists_rules = false;
-    bool lists_causes = false;
 };
 
 /// Declares the options of `redeliver review`. Parsing the command line then fills `options`.

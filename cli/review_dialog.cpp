@@ -20,6 +20,7 @@
 #include "sim/ascii.h"
 #include "tester/campaign/result/findings_to_accept.h"
 #include "tester/checks/accept_migration.h"
+#include "tester/checks/accept_upgrade.h"
 #include "tester/endings/best_effort.h"
 #include "tester/endings/questions.h"
 #include "tester/endings/values.h"
@@ -72,17 +73,19 @@ ReviewDialog::Reply ReviewDialog::ask(const std::string& prompt) {
     return Reply::skip;
 }
 
-/// Appends to the --accept file. Migrates its existing lines, keeps comments and line endings, and
-/// writes through a symlink instead of replacing it.
-void ReviewDialog::append(const std::string& lines) const {
+std::string ReviewDialog::present_text() const {
+    return std::filesystem::exists(file_)
+               ? tester::migrated_accept_file(read_file(file_))
+               : fmt::format("# Answers and accepted findings for redeliver test.\nversion {}\n",
+                             tester::accept_file_version);
+}
+
+/// Keeps the file's line endings and permissions, and writes through a symlink instead of replacing
+/// it.
+void ReviewDialog::save(std::string text, const std::string& lines) const {
     namespace fs = std::filesystem;
     const fs::path path = fs::weakly_canonical(fs::absolute(file_));
     const fs::file_status before = fs::status(path);
-    std::string text =
-        fs::exists(before)
-            ? tester::migrated_accept_file(read_file(path))
-            : fmt::format("# Answers and accepted findings for redeliver test.\nversion {}\n",
-                          tester::accept_file_version);
     const std::string line_end = text.contains("\r\n") ? "\r\n" : "\n";
     if (!text.empty() && !text.ends_with('\n')) text += line_end;
     write_file(path, text + tester::replaced(lines, "\n", line_end));
@@ -149,8 +152,7 @@ bool ReviewDialog::offer_places(const tester::Result& result) {
 bool ReviewDialog::offer_findings(const tester::Result& result,
                                   const tester::KnownBreaches& known) {
     bool has_changed = false;
-    for (const tester::AcceptedFinding& finding :
-         findings_to_accept(result.campaign.value(), known)) {
+    for (const tester::Acceptance& finding : findings_to_accept(result.campaign.value(), known)) {
         if (has_quit_) break;
         streams_.out.print(finding.text());
         const Reply reply = ask("Accept this finding as a known bug?");
@@ -179,6 +181,22 @@ bool ReviewDialog::offer_endings(const tester::Result& result) {
         has_changed = true;
     }
     return has_changed;
+}
+
+bool ReviewDialog::offer_windows(const tester::Result& result) {
+    // A window accepts more than the lines did, so that must be read.
+    if (!is_terminal_ || has_quit_) return false;
+    const tester::CampaignResult& campaign = result.campaign.value();
+    const auto change =
+        windows_for_faults(present_text(), windows_of_accepted(campaign), every_breach(campaign));
+    if (!change) return false;
+    std::string text = "\nThese lines name a fault and a step:\n\n";
+    for (const std::string& line : change->removed) text += scenarios::printable(line) + "\n";
+    streams_.out.print(text + "\nTheir windows cover any fault of the same shapes:\n" +
+                       change->added.text());
+    if (ask("Replace the lines with their windows?") != Reply::yes) return false;
+    save(change->rest, change->added.text());
+    return true;
 }
 
 }  // namespace redeliver::cli

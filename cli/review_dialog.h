@@ -32,18 +32,23 @@ public:
     bool offer_findings(const tester::Result& result, const tester::KnownBreaches& known);
     /// Asks whether the data is right as it is, where the user has denied that there is a bug.
     bool offer_endings(const tester::Result& result);
+    /// Offers to replace the lines that name a fault and a step with their windows.
+    bool offer_windows(const tester::Result& result);
 
 private:
     enum class Reply : std::uint8_t { yes, no, skip };
 
     Reply ask(const std::string& prompt);
-    void append(const std::string& lines) const;
+    /// The file's text in the newest version.
+    std::string present_text() const;
+    void append(const std::string& lines) const { save(present_text(), lines); }
+    void save(std::string text, const std::string& lines) const;
 
     std::string file_;
     std::istream& in_;
     Streams& streams_;
     std::set<std::string> asked_;
-    tester::AcceptedFindings denied_;
+    tester::KnownBreaches denied_;
     bool has_quit_ = false;
     /// Replies that are piped in were given unread.
     bool is_terminal_ = ::isatty(STDIN_FILENO) == 1;

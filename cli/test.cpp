@@ -150,7 +150,8 @@ private:
             words_.operations.back().page = report.words_.index_page;
             findings_.insert(findings_.end(), report.findings_.begin(), report.findings_.end());
         }
-        std::ranges::stable_sort(findings_, {}, reports::place_in_list);
+        std::ranges::stable_sort(
+            findings_, {}, [](const reports::FindingReport& each) { return each.finding->rank(); });
         if (!files_.are_for_review())
             writing.attempt([&] { write_survey_file(options_, survey, typed_without_password()); });
     }

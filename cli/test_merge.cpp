@@ -113,6 +113,7 @@ std::vector<ShardFinding> located(const std::vector<FoundShard>& shards,
         reports::FindingReport told = (shard.*list).at(index);
         const fs::path former_case = fs::path(shard.folder) / told.case_file;
         told.finding = &findings.at(all.size());
+        if (!told.finding->windows.empty()) add_window_words(told);
         for (std::string* const path : {&told.case_file, &told.page, &told.files})
             if (!path->empty()) *path = shard.file(*path);
         for (std::string& log : told.logs) log = shard.file(log);

@@ -10,7 +10,6 @@ add_folder_library(tester
         campaign/confirming/failing_message.cpp
         campaign/confirming/findings.cpp
         campaign/confirming/keyless_retries.cpp
-        campaign/confirming/trial_groups.cpp
         campaign/coverage/coverage.cpp
         campaign/coverage/evidence_gaps.cpp
         campaign/coverage/open_questions.cpp
@@ -30,6 +29,7 @@ add_folder_library(tester
         campaign/planning/trial_order.cpp
         campaign/result/campaign_result.cpp
         campaign/result/failed_baseline.cpp
+        campaign/result/finding_details.cpp
         campaign/result/findings_to_accept.cpp
         campaign/result/operation_merge.cpp
         campaign/result/promise_rows.cpp
@@ -59,27 +59,27 @@ add_folder_library(tester
         campaign/trials/follow_ups.cpp
         campaign/trials/kept_processes.cpp
         campaign/trials/script_runner.cpp
-        causes/actions.cpp
-        causes/consuming.cpp
-        causes/damage.cpp
-        causes/diagnosis.cpp
-        causes/harmless.cpp
-        causes/incident.cpp
-        causes/living.cpp
-        causes/racing.cpp
-        causes/retrying.cpp
-        causes/scheduling.cpp
-        causes/step_labels.cpp
-        causes/writing.cpp
+        findings/aftermath.cpp
+        findings/courses.cpp
+        findings/damage.cpp
+        findings/effect_rows.cpp
+        findings/effect_table.cpp
+        findings/executed_steps.cpp
+        findings/step_labels.cpp
+        findings/window_groups.cpp
+        findings/windows.cpp
         checks/accept_line.cpp
         checks/accept_migration.cpp
+        checks/accept_upgrade.cpp
         checks/accepted_endings.cpp
         checks/accepted_findings.cpp
+        checks/accepted_windows.cpp
         checks/answers.cpp
         checks/checks.cpp
         checks/fault_pattern.cpp
         checks/known.cpp
         checks/renamed_steps.cpp
+        checks/shapes.cpp
         checks/step_pattern.cpp
         checks/limits.cpp
         compose/addresses.cpp
@@ -167,6 +167,7 @@ add_folder_library(tester
         history/call_ids.cpp
         history/call_names.cpp
         history/server_faults.cpp
+        history/course.cpp
         history/delayed_work.cpp
         history/ending.cpp
         history/fault.cpp

@@ -98,10 +98,10 @@ TEST(Layering, DecideDoesNoIoAndReadsNoClock) {
 
 TEST(Layering, TheVerdictDoesNoIoTakesNoLockAndReadsNoClock) {
     EXPECT_THAT(
-        lines_with(
-            tester_files({"tester/verdict", "tester/endings", "tester/causes", "tester/schedules"}),
-            R"(#include <(sys/|unistd|thread|mutex|random|fstream|iostream|filesystem))"
-            R"(|tester/(campaign|trial|servers|stores|process)/|now\(\))"),
+        lines_with(tester_files(
+                       {"tester/verdict", "tester/endings", "tester/findings", "tester/schedules"}),
+                   R"(#include <(sys/|unistd|thread|mutex|random|fstream|iostream|filesystem))"
+                   R"(|tester/(campaign|trial|servers|stores|process)/|now\(\))"),
         IsEmpty());
 }
 

@@ -25,6 +25,7 @@ SHARED = {
     "packed_page",
     "same_text",
     "time",
+    "words",
 }
 
 

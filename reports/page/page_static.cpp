@@ -197,7 +197,7 @@ std::string page_static(const Trace& trace) {
                                 escaped(each.text));
         html += "</ol>\n";
         if (!broken->advice.empty())
-            html += fmt::format("<p>Advice (not tested): {}</p>\n", escaped(broken->advice));
+            html += fmt::format("<p>What the code must ensure: {}</p>\n", escaped(broken->advice));
     }
     for (const std::string& command : trace.commands)
         html += fmt::format("<p><code>{}</code></p>\n", escaped(command));

@@ -327,13 +327,13 @@ function show_prevented(trial) {
     if (promise.advice) {
         put(
             panel,
-            el("h2", {}, "Repair (not tested)"),
+            el("h2", {}, "What the code must ensure"),
             el("p", {class: "advice"}, promise.advice),
             el(
                 "p",
                 {class: "empty"},
-                "This is the usual repair for this cause. redeliver has not tried it on your " +
-                    "worker. After you change the worker, run the command above again.",
+                "The manual's page on findings has the usual repairs. After you change the " +
+                    "worker, run the command above again.",
             ),
         );
         return;

@@ -80,14 +80,12 @@ std::vector<TableDifference> differences_of(const tester::Finding& finding) {
         return {};
     std::vector<TableDifference> differences = finding.record.application->differences;
     using Kind = TableDifference::Kind;
-    // Prefer the table that was being written when the fault fired, because the damage spreads from
-    // there. The two stable_partition() calls below take priority over this order.
+    // The two stable_partition() calls below take priority over this order.
+    const tester::Damage damage = finding.damage();
     std::ranges::stable_sort(differences, {}, [&](const TableDifference& each) {
-        const auto writes_it = [&](const tester::Step& step) {
-            return step.command.ends_with(" " + each.table);
-        };
-        return std::tuple(!finding.plan.fault || !writes_it(finding.plan.fault->at),
-                          std::ranges::none_of(finding.window.steps(), writes_it),
+        const auto harm = std::ranges::find(damage, each.table, &tester::Harm::place);
+        return std::tuple(harm == damage.end(),
+                          harm == damage.end() ? tester::Harm::Rank::sent : harm->rank,
                           each.rows == each.baseline_rows);
     });
     std::ranges::stable_partition(differences, [&](const TableDifference& each) {

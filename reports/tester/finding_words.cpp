@@ -1,6 +1,8 @@
 #include "reports/tester/finding_words.h"
 
 #include <algorithm>
+#include <functional>
+#include <ranges>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -8,6 +10,7 @@
 
 #include "reports/tester/application_words.h"
 #include "reports/tester/race_words.h"
+#include "reports/tester/window_words.h"
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
 #include "tester/history/held_request.h"
@@ -59,16 +62,6 @@ std::string moment_of(const tester::PlannedFault& planned, const tester::StepLab
                            : at.name();
     if (at.request > 0) step += fmt::format(" for request {}", at.request + 1);
     return fires_outside_requests(planned.injected()) ? "at " + step : step;
-}
-
-/// The name of the server that `step` talks to, or an empty string if that is the broker.
-std::string server_of(const tester::Step& step, const Record& record) {
-    if (const auto traits = record.traits.find(step); traits != record.traits.end())
-        return traits->second.server == record.broker ? "" : traits->second.server;
-    const auto name = step.command.find('(');
-    return name == std::string::npos
-               ? ""
-               : step.command.substr(name + 1, step.command.size() - name - 2);
 }
 
 /// The sentence for a fault, with `{}` for its step.
@@ -203,42 +196,6 @@ std::string consequence_of(const tester::Finding& finding) {
                        place->second, evidence_of(record));
 }
 
-/// Names a step in a sentence: `its INSERT payments`. A fetch, an ack or a library's own query is
-/// described by its purpose instead, because its command would mean little to the user.
-std::string role_of(const tester::Step& step, const tester::Finding& finding) {
-    const auto traits = finding.record.traits.find(step);
-    const auto source = finding.sources.find(step);
-    const bool is_library =
-        source != finding.sources.end() && finding.libraries.contains(source->second.library);
-    const std::string who = is_library ? source->second.library : "it";
-    if (traits != finding.record.traits.end() && traits->second.is_fetch)
-        return who + " takes the message";
-    if (finding.window.settles && step == finding.window.before)
-        return who + " acknowledges the message";
-    return is_library ? who + " updates its own records" : "its " + finding.labels.of(step);
-}
-
-/// Says when the fault fired. For most kills, names the steps before and after the kill, because a
-/// kill anywhere between those two has the same effect.
-std::string when_of(const tester::Finding& finding) {
-    const tester::Window& window = finding.window;
-    const auto& fault = finding.plan.fault;
-    if (!fault || !kills(fault->injected()) || fault->fault == tester::Fault::renamed ||
-        fault->fault == tester::Fault::backlog || !window.after || !window.before)
-        return cause_of(finding);
-    const std::string first = role_of(*window.after, finding);
-    if (!first.starts_with("its ") && first == role_of(*window.before, finding))
-        return cause_of(finding);
-    const bool is_committed = window.is_committed && first.starts_with("its ");
-    const std::string next = finding.labels.of(*window.before);
-    const bool comes_again = first == "its " + next || (is_committed && next == "COMMIT");
-    return fmt::format("{} is killed after {}{}, and before {}{}",
-                       fault->at.service.empty() ? "its worker" : fault->at.service, first,
-                       is_committed ? " is committed" : "",
-                       comes_again ? "its next " + next : role_of(*window.before, finding),
-                       has_retry(finding.record) ? "; the failed request is then retried" : "");
-}
-
 /// Returns a worker whose child process has exited, if that could explain the finding. A missing
 /// child can explain work that is not done, but not work that is repeated.
 const tester::DeafWorker* without_child(const tester::Finding& finding) {
@@ -308,33 +265,89 @@ std::string statement_line(const tester::Step& step, const tester::StepLabels& l
     return line.contains(' ') ? scenarios::printable(line, longest) : "";
 }
 
-/// Where the step is sent whose error is swallowed. Empty for any other cause.
-std::string error_line_of(const tester::Finding& finding) {
-    const tester::Diagnosis& diagnosis = finding.diagnosis.value();
-    if (diagnosis.id.name != "swallowed-error" || diagnosis.steps.empty()) return {};
-    const auto source = finding.sources.find(diagnosis.steps.front());
-    return source == finding.sources.end() || source->second.file.empty()
-               ? ""
-               : fmt::format("{}:{}", source->second.file, source->second.line);
+/// The last fault of each other trial of the finding.
+std::vector<tester::PlannedFault> other_faults(const tester::Finding& finding) {
+    std::vector<tester::PlannedFault> faults;
+    const tester::WindowGroup group = {.windows = finding.windows};
+    for (const tester::Tried& each : group.trials(finding.breach.promise))
+        if (faults_of(plan_of(each)) != faults_of(finding.plan))
+            faults.push_back(faults_of(plan_of(each)).back());
+    return faults;
+}
+
+bool is_error_of_call(const tester::Window* window) {
+    const tester::Tried& first = window->trials.front();
+    return first.site.family == tester::FaultFamily::error &&
+           (first.server == "HTTP" || first.server == "SMTP");
+}
+
+/// Work that is safe to repeat is so after any fault. A pause or a SIGTERM adds nothing to a kill.
+bool needs_own_repair(const tester::Window& window) {
+    const Promise worst = window.damage.begin()->kind;
+    if (window.lane.kind == tester::Window::Lane::Kind::overlaps) return true;
+    if (worst == Promise::none_twice || worst == Promise::none_different) return false;
+    return !window.course || window.trials.front().site.family != tester::FaultFamily::pause;
+}
+
+/// Windows with the same shape are one to a reader, unless they differ in this.
+std::string sort_of(const tester::Window& window) {
+    const Promise worst = window.damage.begin()->kind;
+    if (window.lane.kind == tester::Window::Lane::Kind::overlaps) return window.course->key;
+    if (is_about_process(worst) || (!window.course && !is_stall(worst))) return window.lane.fault;
+    return !is_stall(worst) && is_error_of_call(&window) ? window.trials.front().server : "";
+}
+
+/// Describes the fault of a trial whose record is not kept.
+std::string fault_of(const tester::Tried& tried, const tester::Finding& finding) {
+    tester::Finding other = {
+        .breach = finding.breach, .plan = plan_of(tried), .record = {}, .labels = finding.labels};
+    const tester::Step step = faults_of(other.plan).back().at;
+    if (is_request(step)) other.record.traits[step].server = tried.server;
+    other.record.application.emplace();
+    return cause_of(other);
 }
 
 void name_key_in(FindingReport& told) {
     const Record& record = told.finding->record;
-    for (std::string* const text :
-         {&told.sentence, &told.damage, &told.when, &told.title, &told.advice})
+    for (std::string* const text : {&told.sentence, &told.damage, &told.when, &told.next_attempt})
         *text = with_key_named(*text, record);
     for (std::vector<std::string>* const lines :
          {&told.facts, &told.rows, &told.short_rows, &told.race_steps, &told.race_endings})
         for (std::string& line : *lines) line = with_key_named(line, record);
 }
 
+/// A name such as `COMMIT orders` may be another statement in each request, but a job's is not.
+bool is_in_same_code(const FindingReport& one, const FindingReport& other) {
+    const tester::Window& first = one.finding->windows.front();
+    const tester::Window& second = other.finding->windows.front();
+    const tester::Harm& harm = *first.damage.begin();
+    if (is_about_process(harm.kind))
+        return first.damage == second.damage && first.lane.fault == second.lane.fault;
+    if (!first.course || !second.course || first.course->service != second.course->service ||
+        !first.shape() || first.shape() != second.shape())
+        return false;
+    const auto has_same_lines = [&](std::size_t lines) {
+        return !one.source.empty() && std::ranges::equal(one.source | std::views::take(lines),
+                                                         other.source | std::views::take(lines), {},
+                                                         &StepSource::origin, &StepSource::origin);
+    };
+    // A loop may send different steps from one line.
+    if (first.lane.operation == second.lane.operation)
+        return first.lane == second.lane && first.shape() == tester::Shape::error &&
+               has_same_lines(one.source.size() + 1);
+    // What a gap loses depends on the job, but the step that opens it is the same.
+    const bool is_gap = first.shape() == tester::Shape::gap && first.first > 0 && second.first > 0;
+    if (is_gap ? first.after() != second.after()
+               : first.before() != second.before() || harm != *second.damage.begin())
+        return false;
+    if (one.source.empty() || other.source.empty())
+        return first.first > 0 && first.course->effects[first.first - 1].is_job;
+    return has_same_lines(is_gap ? 1 : one.source.size() + 1);
+}
+
 bool is_same_bug(const FindingReport& one, const FindingReport& other) {
-    tester::CauseId cause = other.cause;
-    if (!one.error_line.empty() && one.error_line == other.error_line) cause.site = one.cause.site;
-    // A service that exits or stops consuming does so whichever request is under test.
-    const bool is_about_service = !other.finding->breach.service.empty();
-    return !cause.name.empty() && one.cause == cause &&
-           (is_about_service || one.operation == other.operation);
+    if (one.finding->windows.empty() || other.finding->windows.empty()) return false;
+    return one.finding->window_id == other.finding->window_id || is_in_same_code(one, other);
 }
 
 }  // namespace
@@ -343,7 +356,8 @@ std::string cause_of(const tester::Finding& finding) {
     std::string text;
     for (const tester::PlannedFault& planned : faults_of(finding.plan)) {
         std::string happens(pattern_of(planned, finding));
-        const std::string server = server_of(planned.at, finding.record);
+        std::string server = server_of(planned.at, finding.record);
+        if (server == finding.record.broker) server.clear();
         const bool is_cached = finding.record.cached_servers.contains(server);
         const bool starts_with_service = finding.record.application &&
                                          !planned.at.service.empty() &&
@@ -397,10 +411,9 @@ FindingReport in_words(const tester::Finding& finding) {
         .sentence = sentence(finding),
         .damage = damage_of(finding),
         .horizon_warning = horizon_warning(finding),
-        .when = when_of(finding),
-        .is_in_library = finding.is_in_library(),
-        .holds_all = finding.window.holds_all,
-        .why_no_source = why_no_source(finding),
+        .when = cause_of(finding),
+        .next_attempt = finding.next_attempt,
+        .observations = finding.observations,
         .rows = row_lines(finding, Cells::all),
         .short_rows = row_lines(finding, Cells::telling),
         .race_steps = race_step_lines(finding.record, finding.labels),
@@ -408,24 +421,17 @@ FindingReport in_words(const tester::Finding& finding) {
         .questions = doubts_about(finding),
         .names_place = wrong_write_of(finding.breach, finding.record) == nullptr &&
                        !place_of(finding.breach, finding.record).empty()};
-    if (const std::optional<tester::Diagnosis>& diagnosis = finding.diagnosis) {
-        told.cause = diagnosis->id;
-        told.title = diagnosis->title;
-        told.advice = diagnosis->repair;
-        told.lesson = diagnosis->lesson;
-        told.error_line = error_line_of(finding);
-    } else if (told.race_steps.empty()) {
+    if (told.race_steps.empty() && told.next_attempt.empty())
         told.facts = events_around_fault(finding);
-    }
     for (const tester::Step& step : finding.shown_steps)
-        if (finding.sources.contains(step))
-            told.source.push_back({step.command, finding.sources.at(step)});
-        else if (std::string line = statement_line(step, finding.labels);
-                 !line.empty() && std::ranges::count(told.statements, line) == 0)
+        if (std::string line = statement_line(step, finding.labels);
+            !finding.sources.contains(step) && !line.empty() &&
+            std::ranges::count(told.statements, line) == 0)
             told.statements.push_back(std::move(line));
     if (finding.is_refuted())
         told.when += ", in processes that had been through other faults, which may be to blame";
     name_key_in(told);
+    add_window_words(told);
     const auto log =
         finding.breach.promise == Promise::all_at_work ? finding.record.ended.front().log
         : finding.breach.promise == Promise::none_deaf ? finding.record.deaf.front().log
@@ -435,8 +441,19 @@ FindingReport in_words(const tester::Finding& finding) {
     return told;
 }
 
-std::pair<bool, int> place_in_list(const FindingReport& told) {
-    return {!told.finding->is_confirmed(), rank_of(told.finding->breach.promise)};
+void add_window_words(FindingReport& told) {
+    const tester::Finding& finding = *told.finding;
+    told.is_in_library = finding.is_in_library();
+    told.why_no_source = why_no_source(finding);
+    told.source.clear();
+    for (const tester::Step& step : finding.shown_steps)
+        if (finding.sources.contains(step))
+            told.source.push_back({step.command, finding.sources.at(step)});
+    // A violation that did not recur may be an earlier trial's doing, and not that of its window.
+    if (finding.windows.empty() || finding.is_refuted()) return;
+    const tester::Window& window = finding.windows.front();
+    told.title = window_title(window, finding.damage(), told.when);
+    told.advice = requirement_of(window, finding.damage());
 }
 
 std::vector<Bug> bugs_of(const std::vector<FindingReport>& findings) {
@@ -444,13 +461,17 @@ std::vector<Bug> bugs_of(const std::vector<FindingReport>& findings) {
     sorted.reserve(findings.size());
     for (const FindingReport& told : findings) sorted.push_back(&told);
     std::ranges::stable_sort(sorted, {},
-                             [](const FindingReport* each) { return place_in_list(*each); });
+                             [](const FindingReport* each) { return each->finding->rank(); });
     std::vector<Bug> bugs;
     for (const FindingReport* const told : sorted) {
         const auto same = std::ranges::find_if(
             bugs, [&](const Bug& each) { return is_same_bug(*each.first, *told); });
+        constexpr std::size_t letters = 26;
         if (same == bugs.end())
-            bugs.push_back({told});
+            bugs.push_back({.first = told,
+                            .mark = bugs.size() < letters
+                                        ? std::string(1, static_cast<char>('A' + bugs.size()))
+                                        : std::to_string(bugs.size() + 1)});
         else
             same->others.push_back(told);
     }
@@ -485,7 +506,7 @@ std::string other_damage_text(const FindingReport& told) {
 
 std::vector<std::string> other_fault_lines(const FindingReport& told) {
     std::vector<std::string> lines;
-    for (const tester::PlannedFault& each : told.finding->other_faults) {
+    for (const tester::PlannedFault& each : other_faults(*told.finding)) {
         const tester::Step at = labelled_step(each.at, told.finding->labels);
         std::string line = fmt::format("{}: {}", each.injected().name, at.name());
         if (at.occurrence > 1) line += fmt::format(", the {} time", ordinal(at.occurrence));
@@ -535,10 +556,46 @@ std::vector<std::string> source_lines(const FindingReport& told) {
 std::string also_text(const FindingReport& told) {
     const std::uint32_t extent = told.finding->extent;
     if (extent < 2) return {};
-    const bool has_two_lines =
-        told.holds_all && told.source.size() == 2 && told.source[0].origin != told.source[1].origin;
-    return fmt::format("under {}{}", counted(extent - 1, "other fault"),
-                       has_two_lines ? " between these two lines" : "");
+    constexpr std::size_t most_kinds = 3;
+    std::vector<std::string> kinds;
+    // The least similar faults come last, and say the most.
+    for (const tester::PlannedFault& each : other_faults(*told.finding) | std::views::reverse)
+        if (std::string kind = fmt::format("'{}'", each.fault.name);
+            kinds.size() < most_kinds && !std::ranges::contains(kinds, kind))
+            kinds.insert(kinds.begin(), std::move(kind));
+    return fmt::format("under {}{}{}", counted(extent - 1, "other fault"),
+                       kinds.empty() ? "" : ", such as ", fmt::join(kinds, ", "));
+}
+
+std::vector<std::pair<std::string, std::string>> further_windows(const FindingReport& told) {
+    if (told.title.empty()) return {};
+    std::vector<const tester::Window*> windows;
+    for (const tester::Window& window : told.finding->windows)
+        if (window.has(told.finding->breach.promise)) windows.push_back(&window);
+    // An outside service fails more often than any other fault comes.
+    std::ranges::stable_partition(windows | std::views::drop(1), is_error_of_call);
+    std::vector<std::pair<std::string, std::string>> texts;
+    std::set<std::string> needs = {told.advice};
+    std::set<std::pair<std::optional<tester::Shape>, std::string>> sorts;
+    tester::Damage shown;
+    for (const tester::Window* const window : windows) {
+        const bool is_new_place =
+            std::ranges::any_of(window->damage, [&](const tester::Harm& harm) {
+                return harm.kind != Promise::none_different &&
+                       std::ranges::none_of(shown, std::bind_front(tester::is_same_harm, harm));
+            });
+        shown.insert_range(window->damage);
+        const bool is_new_sort = sorts.emplace(window->shape(), sort_of(*window)).second;
+        if (window == windows.front() ||
+            !(is_new_place || (is_new_sort && needs_own_repair(*window))))
+            continue;
+        const std::string fault = fault_of(window->trials.front(), *told.finding);
+        const std::string need = requirement_of(*window, window->damage);
+        texts.emplace_back(is_new_place ? window_title(*window, window->damage, fault)
+                                        : "if " + fault_clause(*window, fault),
+                           needs.insert(need).second ? need : "");
+    }
+    return texts;
 }
 
 std::string repeats_text(const tester::Finding& finding) {

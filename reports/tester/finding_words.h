@@ -7,7 +7,7 @@
 
 #include "tester/campaign/confirming/campaign.h"
 
-/// The texts that reports print about one finding: its damage, its cause and its source lines.
+/// The texts that reports print about one finding: its damage, its window and its source lines.
 namespace redeliver::reports {
 
 struct StepSource {
@@ -35,25 +35,20 @@ struct FindingReport {
     std::string damage = {};
     /// See `horizon_warning`. `sentence` starts with it too.
     std::string horizon_warning = {};
-    /// When the fault fired: `billing is killed after its INSERT payments, and before it
-    /// acknowledges the message`.
+    /// When the fault fired: `billing is killed before XACK`.
     std::string when = {};
     std::vector<StepSource> source = {};
     /// The start of the SQL of each shown step that has no source line.
     std::vector<std::string> statements = {};
     bool is_in_library = false;
-    /// Whether every fault that causes this finding fires between the two lines in `source`.
-    bool holds_all = false;
     std::string why_no_source = {};
-    /// These four are empty unless the cause is recognised.
-    tester::CauseId cause = {};
+    /// See window_words.h. Both are empty without a fault.
     std::string title = {};
     std::string advice = {};
-    std::string lesson = {};
-    /// For a swallowed error: `app.py:41`, if the line of the failing step is known.
-    std::string error_line = {};
-    /// The events around the fault. Shown in place of the four fields above if the cause is not
-    /// recognised, unless `race_steps` is set.
+    /// See `tester::Finding`.
+    std::string next_attempt = {};
+    std::vector<std::string> observations = {};
+    /// The events around the fault, if no next attempt and no race shows them.
     std::vector<std::string> facts = {};
     std::vector<std::string> rows = {};
     /// A shorter form of `rows` for the terminal, which leaves out less informative cells.
@@ -71,26 +66,26 @@ struct FindingReport {
 /// Builds the texts for a finding. The caller fills in the message keys and the file paths.
 FindingReport in_words(const tester::Finding& finding);
 
-/// Sorts confirmed findings first, and among them the worst damage.
-std::pair<bool, int> place_in_list(const FindingReport& told);
+/// Fills in what follows from the finding's windows, which a merge of shards may have widened.
+void add_window_words(FindingReport& told);
 
-/// The findings that share one cause, since one bug can violate several promises. Reports show the
-/// first finding in full, and one line for each of the others.
+/// The findings that share one group of windows, since one bug can violate several promises.
+/// Reports show the first finding in full, and one line for each of the others.
 struct Bug {
     const FindingReport* first = nullptr;
     std::vector<const FindingReport*> others = {};
+    /// Marks its window in the table of effects: `A`.
+    std::string mark = {};
 };
-/// Groups findings into bugs by recognised cause, service and `operation`, with the worst damage
-/// first in each bug and in the list. A finding without a
-/// recognised cause is a bug of its own. For a finding about a service itself, such as its exit,
-/// `operation` is ignored.
+/// The worst damage comes first in each bug and in the list. Operations share a bug if their
+/// windows lie in the same code.
 std::vector<Bug> bugs_of(const std::vector<FindingReport>& findings);
 
 /// What several findings may have in common, each once: a short --horizon, and why there are no
 /// source lines.
 std::vector<std::string> finding_notes(const std::vector<FindingReport>& findings);
 
-/// The title of the cause, or else the damage.
+/// The title of the window, or else the damage.
 std::string heading_text(const FindingReport& told);
 /// One line about a further finding of the same bug: `DIFFERENT in 3 trials: customers.balance is
 /// …`
@@ -101,9 +96,12 @@ std::string damage_text(const FindingReport& told);
 /// One line for each step whose source location or statement is known: `billing.py:41
 /// db.execute("insert into payments …`
 std::vector<std::string> source_lines(const FindingReport& told);
-/// Says how many other faults led to the finding: `under 6 other faults between these two lines`.
+/// Says how many other faults led to the finding: `under 6 other faults, such as 'paused'`.
 /// Empty if there were none.
 std::string also_text(const FindingReport& told);
+/// The title and the requirement of each further window that the first one's requirement would not
+/// close.
+std::vector<std::pair<std::string, std::string>> further_windows(const FindingReport& told);
 /// Says how often the finding was reproduced: `5 of 5 times with fresh processes`.
 std::string repeats_text(const tester::Finding& finding);
 /// Describes the faults that were injected in the finding's trial.

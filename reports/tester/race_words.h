@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "model/table.h"
-#include "tester/causes/step_labels.h"
+#include "tester/findings/step_labels.h"
 #include "tester/history/record.h"
 
 /// The texts that reports print about two overlapping requests: redeliver holds (pauses) one of

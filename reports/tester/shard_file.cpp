@@ -21,7 +21,7 @@
 namespace redeliver::reports {
 namespace {
 
-constexpr std::uint32_t shard_file_version = 7;
+constexpr std::uint32_t shard_file_version = 8;
 
 /// The serialization of shard files. Each type has one members() function, which is used both for
 /// writing and for reading.
@@ -40,32 +40,56 @@ struct TrialTexts {
     std::string why;
     std::set<std::string> tolerated;
     std::set<tester::Excuse> excused;
+    std::set<tester::Assumption> assumptions;
     std::optional<tester::Limit> limit;
 };
 
+/// One entry of `Sources::lines`.
+struct StepLine {
+    tester::Step step;
+    StepSource line;
+};
+
+void members(auto& io, tester::Step& step) {
+    io("command", step.command);
+    io("service", step.service);
+    io("message", step.message);
+    io("occurrence", step.occurrence);
+    io("inferred", step.is_inferred);
+    io("request", step.request);
+}
+
 void members(auto& io, tester::PlannedFault& fault) {
     io("kind", fault.fault);
-    io("command", fault.at.command);
-    io("service", fault.at.service);
-    io("message", fault.at.message);
-    io("occurrence", fault.at.occurrence);
-    io("inferred", fault.at.is_inferred);
-    io("request", fault.at.request);
+    members(io, fault.at);
     io("cause", fault.cause);
     io("rival", fault.rival);
+}
+
+void members(auto& io, tester::Harm& harm) {
+    io("rank", harm.rank);
+    io("what", harm.kind);
+    io("place", harm.place);
+    io("column", harm.column);
+}
+
+/// The file of texts has each course once, and the merge links a site to it by its key.
+void members(auto& io, tester::FaultSite& site) {
+    std::string key = site.course ? site.course->key : "";
+    io("course", key);
+    if (!site.course && !key.empty()) site.course = std::make_shared<tester::Course>(key);
+    io("family", site.family);
+    io("position", site.position);
+    io("step", site.step);
 }
 
 void members(auto& io, tester::Breach& breach) {
     io("what", breach.promise);
     io("message", breach.message);
     io("service", breach.service);
-}
-
-void members(auto& io, tester::CauseId& cause) {
-    io("name", cause.name);
-    io("service", cause.service);
-    io("variant", cause.variant);
-    io("site", cause.site);
+    io("site", breach.site);
+    io("damage", breach.damage);
+    io("new_damage", breach.new_damage);
 }
 
 void members(auto& io, tester::Tried& tried) {
@@ -73,10 +97,11 @@ void members(auto& io, tester::Tried& tried) {
     io("then", tried.then);
     io("outcome", tried.outcome);
     io("covered", tried.is_covered);
-    io("moment", tried.moment);
+    io("retried", tried.was_retried);
+    io("site", tried.site);
+    io("server", tried.server);
+    io("operation", tried.operation);
     io("breaches", tried.breaches);
-    io("causes", tried.causes);
-    io("loss", tried.loss);
 }
 
 void members(auto& io, tester::Finding& finding) {
@@ -114,6 +139,11 @@ void members(auto& io, tester::Excuse& excuse) {
     io("what", excuse.what);
 }
 
+void members(auto& io, tester::Assumption& assumption) {
+    io("place", assumption.table);
+    io("claim", assumption.claim);
+}
+
 void members(auto& io, tester::Limit& limit) {
     io("fault", limit.fault);
     io("text", limit.text);
@@ -126,6 +156,7 @@ void members(auto& io, TrialTexts& texts) {
     io("why", texts.why);
     io("tolerated", texts.tolerated);
     io("excused", texts.excused);
+    io("assumptions", texts.assumptions);
 }
 
 void members(auto& io, tester::Gap& gap) {
@@ -186,6 +217,56 @@ void members(auto& io, StepSource& source) {
     io("library_file", source.origin.library_file);
 }
 
+void members(auto& io, StepLine& entry) {
+    io("step", entry.step);
+    io("line", entry.line);
+}
+
+void members(auto& io, tester::Sources& sources) {
+    std::vector<StepLine> lines;
+    for (const auto& [step, line] : sources.lines) lines.push_back({step, {.origin = line}});
+    io("lines", lines);
+    for (const auto& [step, line] : lines) sources.lines[step] = line.origin;
+    io("libraries", sources.libraries);
+    io("error", sources.error);
+}
+
+void members(auto& io, tester::CourseStep& step) {
+    io("step", step.step);
+    io("name", step.name);
+    io("target", step.target);
+    io("server", step.server);
+    io("position", step.position);
+    io("is_effect", step.is_effect);
+    io("reads", step.reads);
+}
+
+void members(auto& io, tester::Effect& effect) {
+    io("name", effect.name);
+    io("steps", effect.steps);
+    io("is_job", effect.is_job);
+}
+
+void members(auto& io, std::shared_ptr<const tester::Course>& stored) {
+    tester::Course course = stored ? *stored : tester::Course();
+    io("key", course.key);
+    io("operation", course.operation);
+    io("service", course.service);
+    io("request", course.request);
+    io("number", course.number);
+    io("error", course.error);
+    io("steps", course.steps);
+    io("effects", course.effects);
+    stored = std::make_shared<const tester::Course>(std::move(course));
+}
+
+void members(auto& io, tester::EffectTable& table) {
+    io("courses", table.courses);
+    io("errors", table.errors);
+    io("kills", table.kills);
+    io("sources", table.sources);
+}
+
 void members(auto& io, FindingReport& told) {
     io("key", told.key);
     io("other_keys", told.other_keys);
@@ -200,15 +281,11 @@ void members(auto& io, FindingReport& told) {
     io("source", told.source);
     io("statements", told.statements);
     io("in_library", told.is_in_library);
-    io("holds_all", told.holds_all);
     io("why_no_source", told.why_no_source);
-    io("cause", told.cause);
-    io("title", told.title);
-    io("lesson", told.lesson);
-    io("error_line", told.error_line);
+    io("next", told.next_attempt);
+    io("seen", told.observations);
     io("facts", told.facts);
     io("short_rows", told.short_rows);
-    io("advice", told.advice);
     io("rows", told.rows);
     io("overlap_steps", told.race_steps);
     io("overlap_endings", told.race_endings);
@@ -241,6 +318,7 @@ void members(auto& io, TextFile& file) {
     io("questions", summary.questions);
     io("answered", summary.answered);
     io("ignored", summary.ignored);
+    io("table", campaign.tables.front());
     io("findings", shard.findings);
     io("examples", shard.examples);
 
@@ -249,12 +327,14 @@ void members(auto& io, TextFile& file) {
           std::pair("pairs_tried", &campaign.pairs.tried)}) {
         std::vector<TrialTexts> texts;
         for (const tester::Tried& tried : *trials)
-            texts.push_back({tried.why, tried.tolerated, tried.excused, tried.limit});
+            texts.push_back(
+                {tried.why, tried.tolerated, tried.excused, tried.assumptions, tried.limit});
         io(key, texts);
         for (std::size_t i = 0; i < std::min(texts.size(), trials->size()); ++i) {
             (*trials)[i].why = texts[i].why;
             (*trials)[i].tolerated = texts[i].tolerated;
             (*trials)[i].excused = texts[i].excused;
+            (*trials)[i].assumptions = texts[i].assumptions;
             (*trials)[i].limit = texts[i].limit;
         }
     }
@@ -264,6 +344,12 @@ void members(auto& io, TextFile& file) {
 
 auto words_for(tester::Tried::Outcome /*type*/) { return trial_outcome_names; }
 auto words_for(tester::Rival /*type*/) { return tester::rival_names; }
+auto words_for(tester::Harm::Rank /*type*/) {
+    return std::array{"sent", "read_again", "only_written"};
+}
+auto words_for(tester::FaultFamily /*type*/) {
+    return std::array{"stop", "lost_reply", "error", "overlap", "pause", "other"};
+}
 auto words_for(tester::Gap::Kind /*type*/) { return gap_kind_names; }
 auto words_for(tester::PromiseRow::Subject /*type*/) { return promise_subjects; }
 auto words_for(tester::PromiseRow::State /*type*/) { return promise_states; }

@@ -9,7 +9,9 @@
 #include <fmt/ranges.h>
 
 #include "reports/tester/application_words.h"
+#include "reports/tester/effect_words.h"
 #include "reports/tester/fault_table.h"
+#include "reports/tester/finding_lines.h"
 #include "reports/tester/operation_words.h"
 #include "reports/tester/promise_words.h"
 #include "reports/tester/question_words.h"
@@ -160,44 +162,6 @@ std::string trial_tables(const CampaignResult& result, const CampaignWords& word
                          look);
     }
     return text + undecided_lines(result, look);
-}
-
-std::string finding_lines(const Bug& bug, const Look& look) {
-    const FindingReport& told = *bug.first;
-    const tester::Finding& finding = *told.finding;
-    std::string lines =
-        "\n" + labelled(info_of(finding.breach.promise).breach, heading_text(told), look);
-    if (!told.operation.empty()) lines += whole_line("operation", told.operation);
-    if (!told.title.empty()) lines += labelled("damage", damage_text(told), look);
-    lines += labelled("when", told.when, look) + whole_lines("", source_lines(told));
-    if (const std::string also = also_text(told); !also.empty())
-        lines += labelled("also", also, look);
-    for (const FindingReport* const other : bug.others)
-        lines += labelled("also",
-                          other->damage == told.damage && other->finding->is_confirmed() &&
-                                  other->operation == told.operation
-                              ? "when " + other->when
-                              : other_damage_text(*other),
-                          look);
-    if (told.output) lines += whole_lines("output", *told.output);
-    lines += rows_and_questions(told, look);
-    if (told.names_place)
-        lines += labelled("",
-                          "If the data that is named above is no effect of the work, choose other "
-                          "data with --effects-in.",
-                          look);
-    lines += fitted_lines("steps", told.facts, look);
-    lines += told.advice.empty()
-                 ? labelled("cause", "not recognised, so there is no advice", look)
-                 : labelled("repair", told.advice + " (This repair was not tested.)", look);
-    if (!told.lesson.empty()) lines += whole_line("lesson", "redeliver lesson " + told.lesson);
-    lines += labelled("repeats", repeats_text(finding), look);
-    if (!told.replay.empty())
-        lines += whole_line("replay", told.replay) + whole_line("page", told.page);
-    if ((told.output || !finding.is_confirmed()) && !told.logs.empty())
-        lines += whole_line("logs", fmt::format("{}", fmt::join(told.logs, " ")));
-    if (!told.files.empty()) lines += whole_line("files", told.files);
-    return lines;
 }
 
 bool has_only_questions(const CampaignResult& result, const CampaignWords& words) {
@@ -426,7 +390,10 @@ std::string summary(const CampaignResult& result, const CampaignWords& words,
     for (const std::string& note : premise_notes(words)) text += labelled("note", note, look);
     for (const std::string& note : finding_notes(findings)) text += labelled("note", note, look);
     if (!words.index_page.empty()) text += whole_line("index", words.index_page);
-    for (const Bug& bug : bugs_of(findings)) text += finding_lines(bug, look);
+    const std::vector<Bug> bugs = bugs_of(findings);
+    const std::string effects = effects_text(result, bugs, words.is_verbose, look);
+    text += (effects.empty() || words.passes ? "" : "\n") + effects;
+    for (const Bug& bug : bugs) text += finding_lines(bug, words.is_verbose, look);
     for (const tester::Question& question : words.questions) text += question_lines(question, look);
     if (!words.questions.empty()) text += "\n" + labelled("to answer", how_to_answer(), look);
     const std::string verdict = run_verdict(result, words);

@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "reports/tester/application_words.h"
+#include "reports/tester/effect_words.h"
 #include "reports/tester/promise_words.h"
 #include "reports/tester/question_words.h"
 #include "reports/tester/row_words.h"
+#include "reports/tester/window_words.h"
 #include "reports/text/json_text.h"
 
 namespace redeliver::reports {
@@ -77,6 +79,22 @@ Json json_of(const tester::Question& question) {
             {"answers", answer_lines(question)}};
 }
 
+void add_window(const FindingReport& told, Json& json) {
+    const tester::Finding& finding = *told.finding;
+    const tester::Window& window = finding.windows.front();
+    json.add("title", told.title);
+    json.add("window", finding.window_id);
+    if (window.course) {
+        json.add("after", window.after());
+        json.add("before", window.before());
+    }
+    if (const std::optional<tester::Shape> shape = window.shape()) {
+        json.add("shape", info_of(*shape).name);
+        json.add("shapes", shape_names(finding.windows));
+        json.add("lesson", info_of(*shape).lesson);
+    }
+}
+
 Json json_of(const FindingReport& told) {
     const tester::Finding& finding = *told.finding;
     Json json = {{"what", info_of(finding.breach.promise).breach},
@@ -86,13 +104,14 @@ Json json_of(const FindingReport& told) {
                  {"hits", finding.hits},
                  {"confirmed", finding.is_confirmed()},
                  {"untested_advice", told.advice}};
-    if (!told.cause.name.empty()) {
-        json.add("cause", told.cause.name);
-        json.add("title", told.title);
-    }
-    if (!told.cause.service.empty()) json.add("service", told.cause.service);
+    if (!told.title.empty()) add_window(told, json);
+    const std::string& service = finding.course() != nullptr && finding.breach.service.empty()
+                                     ? finding.course()->service
+                                     : finding.breach.service;
+    if (!service.empty()) json.add("service", service);
     if (!told.operation.empty()) json.add("operation", told.operation);
-    if (!told.lesson.empty()) json.add("lesson", told.lesson);
+    if (!told.next_attempt.empty()) json.add("next", told.next_attempt);
+    if (!told.observations.empty()) json.add("seen", told.observations);
     if (!told.why_no_source.empty()) json.add("why_no_source", told.why_no_source);
     json.add("damage", told.horizon_warning + damage_text(told));
     json.add("when", told.when);
@@ -148,6 +167,7 @@ std::string worker_document(const tester::CampaignResult& result, const Campaign
                  {"tried", json_list(result.tried, json_of_any)},
                  {"covered", std::ranges::count_if(result.tried, &Tried::is_covered)},
                  {"findings", json_list(findings, json_of_any)},
+                 {"effects", effects_json(result, bugs_of(findings))},
                  {"promises", json_list(words.promises, json_of_any)},
                  {"not_tested", json_list(words.gaps, json_of_any)},
                  {"notes", words.notes},

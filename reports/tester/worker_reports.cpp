@@ -12,13 +12,15 @@
 #include "reports/exports/github_text.h"
 #include "reports/exports/junit_xml.h"
 #include "reports/tester/application_words.h"
+#include "reports/tester/effect_words.h"
 #include "reports/tester/operation_words.h"
 #include "reports/tester/promise_words.h"
 #include "reports/tester/question_words.h"
 #include "reports/tester/row_words.h"
+#include "reports/tester/window_words.h"
 #include "reports/text/markup.h"
 #include "reports/text/words.h"
-#include "tester/campaign/confirming/findings.h"
+#include "sim/ascii.h"
 
 namespace redeliver::reports {
 namespace {
@@ -115,12 +117,20 @@ std::string run_headline(const WorkerRun& run) {
                        run.words.stopped.empty() ? "" : "; incomplete: ", run.words.stopped);
 }
 
-std::string advice_line(const FindingReport& told) {
-    return told.advice.empty() ? "The cause is not recognised, so there is no advice."
-                               : "Advice (not tested): " + told.advice;
+/// What the trial has shown after its fault, and what the code must ensure, each with its label.
+std::vector<std::pair<std::string, std::string>> aftermath_of(const FindingReport& told) {
+    std::vector<std::pair<std::string, std::string>> lines;
+    if (!told.next_attempt.empty()) lines.emplace_back("Next", told.next_attempt + ".");
+    for (const std::string& each : told.observations) lines.emplace_back("Seen", each + ".");
+    if (!told.advice.empty()) lines.emplace_back("Need", told.advice);
+    for (const auto& [title, requirement] : further_windows(told)) {
+        lines.emplace_back("Also", title + ".");
+        if (!requirement.empty()) lines.emplace_back("Need", requirement);
+    }
+    return lines;
 }
 
-/// A finding's heading, made of its violation and its cause: `TWICE: billing is not idempotent …`
+/// A finding's heading, made of its violation and its window: `TWICE: the mail can be repeated …`
 std::string titled_word(const FindingReport& told) {
     return fmt::format("{}{}{}", violation_word(told), told.title.empty() ? "" : ": ", told.title);
 }
@@ -154,42 +164,39 @@ std::string also_html(const std::string& text, const std::string& body) {
                         : fmt::format("<details><summary>{}</summary>\n{}</details>\n", line, body);
 }
 
-std::string when_html(const FindingReport& told) {
-    return fmt::format("<p><b>When</b> {}.</p>\n", markup_text(told.when)) +
-           lines_html(source_lines(told));
+std::string trial_html(const FindingReport& told) {
+    std::string html = fmt::format("<p><b>When</b> {}.</p>\n", markup_text(told.when));
+    for (const std::vector<std::string>& lines :
+         {source_lines(told), told.output.value_or({}), told.rows, told.race_steps,
+          told.race_endings, told.facts, told.questions})
+        html += lines_html(lines);
+    for (const auto& [label, text] : aftermath_of(told))
+        html += fmt::format("<p><b>{}</b> {}</p>\n", label, markup_text(text));
+    return html;
 }
 
 std::string finding_card(const WorkerRun& run, const Bug& bug) {
     const FindingReport& told = *bug.first;
     const bool is_confirmed = told.finding->is_confirmed();
     std::string html = fmt::format(
-        "<div class=\"found {0}\"><span class=\"badge {0}\">{1}</span>"
-        "<span class=\"sentence\">{2}</span>\n",
-        is_confirmed ? "wrong" : "inconclusive", violation_word(told),
-        markup_text(heading_text(told)));
+        "<div class=\"found {0}\"><span class=\"badge {0}\">{1}</span> "
+        "<b class=\"window_mark\">{2}</b> <span class=\"soft\">{3}</span>"
+        "<span class=\"sentence\">{4}</span>\n",
+        is_confirmed ? "wrong" : "inconclusive", violation_word(told), bug.mark,
+        fmt::join(shape_names(told.finding->windows), ", "), markup_text(heading_text(told)));
     if (!told.operation.empty())
         html +=
             fmt::format("<p><b>Operation</b> <code>{}</code></p>\n", markup_text(told.operation));
     if (!told.title.empty())
         html += fmt::format("<p><b>Damage</b> {}.</p>\n", markup_text(damage_text(told)));
-    html += when_html(told);
-    for (const std::vector<std::string>& lines :
-         {told.output.value_or(std::vector<std::string>()), told.rows, told.race_steps,
-          told.race_endings, told.facts, told.questions})
-        html += lines_html(lines);
+    html += trial_html(told);
     if (const std::string also = also_text(told); !also.empty())
         html += also_html(also, lines_html(other_fault_lines(told)));
     for (const FindingReport* const other : bug.others)
-        html += also_html(other_damage_text(*other), when_html(*other) + lines_html(other->rows) +
-                                                         lines_html(other_fault_lines(*other)) +
-                                                         trial_link_html(run, *other));
-    html += told.advice.empty()
-                ? fmt::format("<p>{}</p>\n", advice_line(told))
-                : fmt::format("<p><b>Repair</b> {} This repair was not tested.</p>\n",
-                              markup_text(told.advice));
-    if (!told.lesson.empty())
-        html += fmt::format("<p><b>Lesson</b> <code>redeliver lesson {}</code></p>\n",
-                            markup_text(told.lesson));
+        html += also_html(other_damage_text(*other),
+                          fmt::format("<p>{}.</p>\n", markup_text(heading_text(*other))) +
+                              trial_html(*other) + lines_html(other_fault_lines(*other)) +
+                              trial_link_html(run, *other));
     html += fmt::format("<p class=\"soft\">Repeats: {}.</p>\n", repeats_text(*told.finding));
     return html + trial_link_html(run, told) + "</div>\n";
 }
@@ -318,9 +325,9 @@ JunitCase case_of_finding(const FindingReport& told) {
     for (const std::string& line : source_lines(told)) test.body.emplace_back("source", line);
     if (!told.replay.empty())
         test.body.insert(test.body.end(), {{"replay", told.replay}, {"page", told.page}});
-    if (told.advice.empty()) return test;
-    test.body.emplace_back("cause", told.title);
-    test.body.emplace_back("advice", fmt::format("(not tested) {}", told.advice));
+    if (!told.title.empty()) test.body.emplace_back("window", told.title);
+    for (const auto& [label, text] : aftermath_of(told))
+        test.body.emplace_back(sim::lower_case(label), text);
     return test;
 }
 
@@ -376,8 +383,17 @@ std::string worker_index(const WorkerRun& run) {
     };
     if (!run.words.operations.empty())
         add("operations", "operations", operations_html(run.words.operations));
+    const std::vector<Bug> bugs = bugs_of(run.findings);
+    const auto link_to = [&](const tester::TrialPlan& plan) {
+        const auto example = std::ranges::find_if(run.examples, [&](const FindingReport& each) {
+            return faults_of(each.finding->plan) == faults_of(plan);
+        });
+        return example == run.examples.end() ? "" : trial_link_html(run, *example);
+    };
+    if (const std::string effects = effects_html(run.result, bugs, link_to); !effects.empty())
+        add("effects", "effects", effects);
     std::string cards;
-    for (const Bug& bug : bugs_of(run.findings)) cards += finding_card(run, bug);
+    for (const Bug& bug : bugs) cards += finding_card(run, bug);
     if (!cards.empty()) add("findings", "findings", "<h2>Findings</h2>\n" + cards);
     if (!run.words.questions.empty()) add("questions", "questions", questions_html(run.words));
     std::vector<std::string> specific;
@@ -457,7 +473,7 @@ std::string worker_summary(const WorkerRun& run) {
     std::string text = fmt::format("## {}\n", markdown_text(run_headline(run)));
     for (const OperationLine& line : run.words.operations)
         text += fmt::format("- {}\n", markdown_text(line.name + ": " + line.text));
-    for (const auto& [first, others] : bugs_of(run.findings)) {
+    for (const auto& [first, others, mark] : bugs_of(run.findings)) {
         const FindingReport& told = *first;
         text += fmt::format("\n### {}\n\n{}\n\n", markdown_text(titled_word(told)),
                             markdown_text(finding_text(told)));
@@ -466,7 +482,8 @@ std::string worker_summary(const WorkerRun& run) {
         if (const auto lines = source_lines(told); !lines.empty())
             text += markdown_code(lines) + "\n";
         if (!told.replay.empty()) text += markdown_code({told.replay});
-        text += fmt::format("\n{}\n", markdown_text(advice_line(told)));
+        for (const auto& [label, line] : aftermath_of(told))
+            text += fmt::format("\n**{}** {}\n", label, markdown_text(line));
     }
     for (const tester::Question& question : run.words.questions)
         text +=
@@ -501,7 +518,9 @@ std::string worker_annotations(const WorkerRun& run) {
         std::vector<std::string> lines = source_lines(told);
         lines.insert(lines.begin(), finding_text(told));
         if (!told.title.empty()) lines.insert(lines.begin(), told.title);
-        lines.insert(lines.end(), {told.replay, advice_line(told)});
+        lines.push_back(told.replay);
+        for (const auto& [label, line] : aftermath_of(told))
+            lines.push_back(fmt::format("{}: {}", label, line));
         const auto own = std::ranges::find_if(
             told.source, [](const StepSource& each) { return !each.origin.file.empty(); });
         const tester::SourceLine place =

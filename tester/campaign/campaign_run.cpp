@@ -89,9 +89,8 @@ void CampaignRun::make_result() {
     stored_->evidence = context_.runner().alone().evidence();
     summary_ = summarize(*stored_, plan_without_listener(), campaign_);
     if (const std::optional<Record>& record = context_.runner().alone().first_stacks())
-        keep_sources(*record, campaign_);
-    if (!options_.setup.is_application() && !result_.is_interrupted && !result_.failure &&
-        !result_.has_internal_error)
+        keep_sources(*record, {}, campaign_);
+    if (!result_.is_interrupted && !result_.failure && !result_.has_internal_error)
         find_sources(campaign_);
     result_.campaign = std::move(campaign_);
 }
@@ -140,7 +139,7 @@ void CampaignRun::on_confirmed(const Finding& finding) {
         if (const auto error = internal_error_in([this] { save_checkpoint(); }))
             listener_.on_notice("warning", "the findings so far are not saved: " + *error);
     Finding labelled = finding;
-    labelled.labels = labels_of({finding.breach, finding.plan, finding.record, campaign_.calm});
+    labelled.labels = labels_of(campaign_.calm, finding.record);
     listener_.on_confirmed(labelled, seconds());
 }
 
@@ -160,26 +159,23 @@ void CampaignRun::save_checkpoint() {
     save_(checkpoint_.emplace(std::move(so_far)));
 }
 
-void CampaignRun::keep_sources(const Record& record, CampaignResult& campaign) {
+void CampaignRun::keep_sources(const Record& record, const std::optional<PlannedFault>& error,
+                               CampaignResult& campaign) {
     stored_->sources.push_back(sources_of(record, std::filesystem::current_path()));
+    stored_->sources.back().error = error;
     add_sources(stored_->sources.back(), campaign);
 }
 
 /// The result is complete by now, so nothing that the hooks do to a worker can change it.
 void CampaignRun::find_sources(CampaignResult& campaign) {
-    std::set<bool> needs_single;
-    for (const Finding& finding : campaign.findings)
-        for (const Step& step : finding.shown_steps) needs_single.insert(step.is_inferred);
+    const std::vector<TrialPlan> trials =
+        trials_for_sources(campaign, options_.setup.is_application());
+    if (trials.empty()) return;
     // With --seconds, a short time more is worth the lines.
     context_.set_grace(timing::long_grace);
     try {
-        for (const bool is_single : needs_single) {
-            const Record record = context_.runner().run({.processes = Processes::fresh,
-                                                         .is_single = is_single,
-                                                         .is_probe = true,
-                                                         .logs_stacks = true});
-            keep_sources(record, campaign);
-        }
+        for (const TrialPlan& trial : trials)
+            keep_sources(context_.runner().run(trial), trial.fault, campaign);
         context_.runner().stop();
     } catch (const NotTestable& error) {
         summary_.notes.push_back(fmt::format(

@@ -47,7 +47,8 @@ private:
     void on_trial(std::size_t done, std::size_t of);
     void on_confirmed(const Finding& finding);
     void save_checkpoint();
-    void keep_sources(const Record& record, CampaignResult& campaign);
+    void keep_sources(const Record& record, const std::optional<PlannedFault>& error,
+                      CampaignResult& campaign);
     void find_sources(CampaignResult& campaign);
     CampaignPlan lasting_plan();
     CampaignPlan plan_without_listener() const;
@@ -91,7 +92,7 @@ private:
     std::optional<Campaign> phases_;
     /// The cost of each single fault, as far as no other trial is likely to cover it.
     std::map<PlannedFault, Seconds> costs_;
-    ConfirmedFindings confirmed_{campaign_, options_.known};
+    ConfirmedFindings confirmed_{campaign_};
     /// The last result that was saved.
     std::optional<Result> checkpoint_;
     /// As the campaign has seen them.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -20,6 +21,12 @@ inline constexpr std::string_view poison_words = "poison message";
 /// table.
 inline constexpr std::string_view failed_request_words = "(after a failed request)";
 inline constexpr std::string_view in_table_words = "(in a table)";
+
+/// A name comes from the user's program, and must stay on its line.
+inline std::string on_one_line(std::string_view name) {
+    constexpr std::size_t longest = 2000;
+    return scenarios::printable(name, longest);
+}
 
 bool is_same_letter(char a, char b);
 bool is_same_text(std::string_view a, std::string_view b);

@@ -11,12 +11,6 @@
 namespace redeliver::tester {
 namespace {
 
-/// A name comes from the user's program, and must stay on its line.
-std::string on_one_line(std::string_view name) {
-    constexpr std::size_t longest = 2000;
-    return scenarios::printable(name, longest);
-}
-
 std::string place_text(const RowDifference& row) {
     return on_one_line(fmt::format("{} in {}", how_text(row), row.table));
 }
@@ -85,8 +79,7 @@ void AcceptedFinding::add(const Breach& breach, const TrialPlan& plan) {
 }
 
 std::string AcceptedFinding::text() const {
-    std::string text = title.empty() ? "\n" : fmt::format("\n# {}\n", on_one_line(title));
-    text += fmt::format("finding  {}\n", info_of(promise).breach);
+    std::string text = fmt::format("\nfinding  {}\n", info_of(promise).breach);
     if (!operation.empty()) text += fmt::format("  operation  {}\n", on_one_line(operation));
     for (const std::string& each : damage) text += fmt::format("  damage  {}\n", each);
     for (const std::string& each : companions) text += fmt::format("  with  {}\n", each);

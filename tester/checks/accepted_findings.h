@@ -12,7 +12,7 @@
 
 namespace redeliver::tester {
 
-/// A known bug of an application, as an accept file has it:
+/// Damage in an application under certain faults, as an accept file has it:
 ///
 ///     finding  LOST
 ///       operation  POST /newsletters
@@ -20,8 +20,7 @@ namespace redeliver::tester {
 ///       damage  different in letters.sent
 ///       fault  failed  send mail in worker
 ///
-/// Threads decide which rows a bug hits, so it names places and no rows. It does not name its cause
-/// either, because another release may choose another one.
+/// Threads decide which rows a bug hits, so it names places and no rows.
 struct AcceptedFinding {
     Promise promise = Promise::none_lost;
     /// Empty if the test has only one.
@@ -31,8 +30,6 @@ struct AcceptedFinding {
     /// all, because its damage may be much worse without them.
     std::set<std::string> companions = {};
     std::set<FaultPattern> faults = {};
-    /// For a comment. It may be empty.
-    std::string title = {};
     /// Where a file has it.
     scenarios::Place place = {};
 

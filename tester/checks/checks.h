@@ -3,11 +3,13 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
-#include "tester/history/record.h"
+#include "tester/history/course.h"
 
 namespace redeliver::tester {
 
@@ -52,6 +54,26 @@ int rank_of(Promise promise);
 /// Whether a comparison of the data can show its violation.
 bool is_about_data(Promise promise);
 
+/// What is wrong in one place after a trial.
+struct Harm {
+    /// What matters most comes first. A rank never excuses anything.
+    enum class Rank : std::uint8_t { sent, read_again, only_written };
+    Rank rank = Rank::sent;
+    /// `none_lost` for anything that is missing, such as an update, whatever its violation is.
+    Promise kind = Promise::none_lost;
+    /// A table, a key, a call, `the_work`, or the service that has stopped.
+    std::string place = {};
+    /// Empty unless a row is there, and has a wrong cell.
+    std::string column = {};
+
+    /// `orders.status`
+    std::string name() const { return column.empty() ? place : place + "." + column; }
+    friend auto operator<=>(const Harm&, const Harm&) = default;
+};
+using Damage = std::set<Harm>;
+/// For effects that a trial only counts.
+inline constexpr std::string_view the_work = "the work";
+
 struct Breach {
     Promise promise = Promise::none_lost;
     /// 0 where it is about no message.
@@ -65,6 +87,15 @@ struct Breach {
     bool is_stranded = false;
     /// See `ApplicationResult::operation`.
     std::string operation = {};
+
+    // A campaign fills in the rest, for a trial with faults.
+    FaultSite site = {};
+    Damage damage = {};
+    /// The part of the damage that the user has not accepted.
+    Damage new_damage = {};
+    /// Places that get new rows only in this trial, such as that of a refund.
+    std::set<std::string> companions = {};
+
     friend auto operator<=>(const Breach&, const Breach&) = default;
 };
 

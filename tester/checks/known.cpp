@@ -15,13 +15,13 @@
 #include "tester/endings/questions.h"
 
 namespace redeliver::tester {
-namespace {
 
-bool is_about_workers(Promise promise) {
-    return promise == Promise::all_at_work || promise == Promise::none_deaf;
+std::string Acceptance::text() const {
+    std::string text = windows.empty() ? "" : "\n";
+    for (const AcceptedWindow& each : windows) text += each.text();
+    for (const AcceptedFinding& each : findings) text += each.text();
+    return text;
 }
-
-}  // namespace
 
 KnownBreaches::KnownBreaches(std::string_view text, const std::string& file) {
     read_all(text, file);
@@ -56,7 +56,7 @@ void KnownBreaches::read(std::string_view line, const scenarios::Place& place) {
                                    scenarios::printable(number, 60), accept_file_version));
         return;
     }
-    if (findings_.read(line, place) || endings_.read(line, place) ||
+    if (windows_.read(line, place) || findings_.read(line, place) || endings_.read(line, place) ||
         read_answer(line, place, answers_))
         return;
     for (const Rule& rule : parse(line, place)) all_.emplace(rule, line);
@@ -74,7 +74,7 @@ std::vector<KnownBreaches::Rule> KnownBreaches::parse(std::string_view line,
     for (Rule& rule : rules) {
         rule.is_for_poison = is_name_or_has_comment(line, poison_words);
         if (!rule.is_for_poison) rule.faults = FaultPattern(line, place);
-        if (rule.faults.empty() && is_about_workers(rule.promise))
+        if (rule.faults.empty() && is_about_process(rule.promise))
             throw scenarios::BadInput(
                 place, fmt::format("found '{}', expected a fault and a step after {}",
                                    without_comment(line), info_of(rule.promise).breach));
@@ -96,13 +96,29 @@ std::string KnownBreaches::Rule::text() const {
 }
 
 bool KnownBreaches::has(const Breach& breach, const TrialPlan& plan) const {
-    return findings_.has(breach, plan) || endings_.has(breach.ending) ||
+    return (!breach.damage.empty() && windows_.open_damage(breach).empty()) ||
+           findings_.has(breach, plan) || endings_.has(breach.ending) ||
            std::ranges::any_of(all_,
                                [&](const auto& each) { return each.first.matches(breach, plan); });
 }
 
+Damage KnownBreaches::new_damage(const Breach& breach, const TrialPlan& plan) const {
+    return has(breach, plan) ? Damage() : windows_.open_damage(breach);
+}
+
+Likeness KnownBreaches::likeness_of(const Breach& breach, const TrialPlan& plan) const {
+    const Likeness likeness = findings_.likeness_of(breach, plan);
+    const bool is_like_window = !breach.ending.rows.empty() && windows_.have_damage_of(breach);
+    return likeness == Likeness::none && is_like_window ? Likeness::same_damage : likeness;
+}
+
+void KnownBreaches::add(const Acceptance& lines) {
+    for (const AcceptedWindow& each : lines.windows) windows_.add(each);
+    for (const AcceptedFinding& each : lines.findings) findings_.add(each);
+}
+
 bool KnownBreaches::can_accept(const Breach& breach, const TrialPlan& plan) {
-    return plan.fault || !is_about_workers(breach.promise);
+    return plan.fault || !is_about_process(breach.promise);
 }
 
 void KnownBreaches::add(const Breach& breach, const TrialPlan& plan) {
@@ -128,6 +144,7 @@ std::vector<std::string> KnownBreaches::unmatched(
     for (const auto& [breach, plan] : seen) endings.insert(breach.ending);
     lines.merge(endings_.unmatched(endings));
     lines.merge(findings_.unmatched(seen));
+    lines.merge(windows_.unmatched(seen));
     return {lines.begin(), lines.end()};
 }
 
@@ -141,9 +158,10 @@ std::vector<Promise> KnownBreaches::given_up() const {
 
 std::string KnownBreaches::text(bool is_proposal) const {
     std::string text = "# Accepted violations, one on each line: finding, fault, step.\n";
-    if (findings_.size() > 0)
+    if (windows_.size() + findings_.size() > 0)
         text =
-            "# Accepted findings. Each covers only its operation, its damage and its faults.\n"
+            "# Accepted findings. Each covers only its damage, inside its window or under its "
+            "faults.\n"
             "# Read each one, and delete it when you have fixed its bug.\n";
     else if (endings_.size() > 0)
         text =
@@ -151,6 +169,7 @@ std::string KnownBreaches::text(bool is_proposal) const {
             "valid under\n# any fault. Read each one, and delete those that are wrong. * stands "
             "for any text.\n";
     text += fmt::format("version {}\n", accept_file_version);
+    text += windows_.text();
     for (const auto& [rule, line] : all_) text += rule.text() + "\n";
     for (const auto& [claim, is_true] : answers_) {
         if (is_proposal && claim_in(claim)->needs_reading) text += "# ";

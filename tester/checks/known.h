@@ -10,6 +10,7 @@
 #include "scenarios/json/bad_input.h"
 #include "tester/checks/accepted_endings.h"
 #include "tester/checks/accepted_findings.h"
+#include "tester/checks/accepted_windows.h"
 #include "tester/checks/answers.h"
 #include "tester/checks/checks.h"
 #include "tester/history/plan.h"
@@ -18,6 +19,15 @@ namespace redeliver::tester {
 
 /// A test reads it without --accept, and `redeliver review` writes it.
 inline constexpr const char* default_accept_file = "redeliver-accept.txt";
+
+/// The lines that accept one finding.
+struct Acceptance {
+    std::vector<AcceptedWindow> windows = {};
+    /// For the damage in an application that has no shape.
+    std::vector<AcceptedFinding> findings = {};
+
+    std::string text() const;
+};
 
 /// The violations that --accept allows, such as the duplicates of at-least-once delivery. A file
 /// has one on each line:
@@ -28,7 +38,7 @@ inline constexpr const char* default_accept_file = "redeliver-accept.txt";
 ///     TAKEN  no fault
 ///
 /// A line also covers trials with further faults, so the last two cover every trial. The file also
-/// has the answers to questions, and for an application its findings and endings.
+/// has windows, the answers to questions, and for an application its findings and endings.
 class KnownBreaches {
 public:
     KnownBreaches() = default;
@@ -40,20 +50,20 @@ public:
     void read(std::string_view line, const scenarios::Place& place);
 
     bool has(const Breach& breach, const TrialPlan& plan) const;
-    Likeness likeness_of(const Breach& breach, const TrialPlan& plan) const {
-        return findings_.likeness_of(breach, plan);
-    }
+    /// The damage of a located violation that is not accepted.
+    Damage new_damage(const Breach& breach, const TrialPlan& plan) const;
+    Likeness likeness_of(const Breach& breach, const TrialPlan& plan) const;
     /// Whether a line can accept this violation. Workers that end or go deaf without any fault
     /// leave nothing to test.
     static bool can_accept(const Breach& breach, const TrialPlan& plan);
     /// Adds a line, or an ending if the data of an application differs.
     void add(const Breach& breach, const TrialPlan& plan);
-    void add(AcceptedFinding finding) { findings_.add(std::move(finding)); }
+    void add(const Acceptance& lines);
     const UserAnswers& answers() const { return answers_; }
     void answer(const std::string& claim, bool is_true) { answers_[claim] = is_true; }
     bool empty() const { return size() == 0; }
     std::size_t size() const {
-        return all_.size() + findings_.size() + endings_.size() + answers_.size();
+        return all_.size() + windows_.size() + findings_.size() + endings_.size() + answers_.size();
     }
 
     /// The lines that match none of these violations.
@@ -86,6 +96,7 @@ private:
 
     /// Each with the line that it comes from.
     std::map<Rule, std::string> all_;
+    AcceptedWindows windows_;
     AcceptedFindings findings_;
     AcceptedEndings endings_;
     UserAnswers answers_;

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "tester/endings/best_effort.h"
 #include "tester/messages/request_history.h"
 
 namespace redeliver::tester {
@@ -20,7 +21,7 @@ std::string fault_text(const LastingFault& fault) {
 }
 
 /// The step with which the last attempt at a message has written something other than its
-/// acknowledgement. Null if there is none.
+/// acknowledgement or a log. Null if there is none.
 const Step* last_write(const Record& record, std::uint32_t message) {
     const std::size_t first = record.fault_positions.empty() ? 0 : record.fault_positions.front();
     for (std::size_t i = record.steps.size(); i > first; --i) {
@@ -29,7 +30,7 @@ const Step* last_write(const Record& record, std::uint32_t message) {
         if (step.message != message) continue;
         if (traits.is_fetch) break;
         if (traits.leaves_trace && !traits.settles && !step.command.starts_with("DEL") &&
-            traits.access != model::Access::commits)
+            traits.access != model::Access::commits && !is_named_like_bookkeeping(step.command))
             return &step;
     }
     return nullptr;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "tester/decide/decider.h"
+#include "tester/endings/best_effort.h"
 #include "tester/messages/request_history.h"
 
 namespace redeliver::tester {
@@ -138,11 +139,13 @@ private:
         for (const auto& [step, traits] : record_.traits)
             if (step.message == number && !traits.is_for_broker &&
                 traits.access != model::Access::reads && traits.access != model::Access::commits &&
-                !known_.healthy_steps.contains(step.command) && !known_.healthy_steps.empty())
+                !known_.healthy_steps.contains(step.command) && !known_.healthy_steps.empty() &&
+                !is_named_like_bookkeeping(step.command))
                 mark = step.command;
         for (const Location& location : backlog_.messages.at(number).locations)
             if (location.state != State::settled &&
                 !known_.healthy_places.contains(location.pattern) && !location.expires &&
+                !is_named_like_bookkeeping(location.place) &&
                 (!location.is_own || known_.is_named_for_failures(location)))
                 mark = location.place;
         return mark;

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 
+#include "sim/ascii.h"
 #include "tester/endings/best_effort.h"
 #include "tester/endings/job_libraries.h"
 #include "tester/endings/values.h"
+#include "tester/messages/message_tracker.h"
 
 namespace redeliver::tester {
 namespace {
@@ -56,15 +59,50 @@ bool waits_as_before(const TrialWrites& trial, std::size_t position, std::size_t
     return false;
 }
 
+/// The index of the fetch or poll that has brought the job with the first fault. Nothing if that
+/// fault is in no such job.
+std::optional<std::size_t> start_of_failed_job(const Record& trial) {
+    if (trial.fault_positions.empty() || trial.fault_positions.front() == 0 ||
+        trial.fault_positions.front() > trial.steps.size())
+        return {};
+    const std::size_t fault = trial.fault_positions.front() - 1;
+    for (std::size_t i = fault; i-- > 0;)
+        if (const StepTraits& traits = trial.traits.at(trial.steps[i]);
+            trial.steps[i].service == trial.steps[fault].service &&
+            (traits.is_fetch || traits.is_late))
+            return i;
+    return {};
+}
+
 }  // namespace
 
-FailedJob failed_job_in(const Reference& reference, const TrialWrites& trial,
-                        std::size_t last_fault) {
-    std::set<std::string> usual = {""};
-    // Nobody can run a job again from a line in the application's ordinary log.
-    std::set<std::string> logs;
+FailureRecords::FailureRecords(const Reference& reference, const Record& trial) {
+    const std::optional<std::size_t> start = start_of_failed_job(trial);
+    if (!start) return;
+    const Step& fetch = trial.steps[*start];
     for (const Write& write : reference.evidence().baselines.back().writes)
-        if (is_named_like_bookkeeping(write.place)) logs.insert(write.place);
+        if (write.kind == Write::Kind::row && write.step > 0 &&
+            library_of(reference.roles(), write.place) == nullptr &&
+            !fetch.command.ends_with(write.place.substr(write.place.find_last_of(". ") + 1)))
+            outputs_.insert(write.place);
+    // What the job was handed stays behind when it fails.
+    for (const Write& write : trial.application.value().writes->writes)
+        if (write.step <= *start + 1) outputs_.erase(write.place);
+}
+
+bool FailureRecords::can_hold(const std::string& place, const Row& row) const {
+    const auto is_failed_status = [](const std::string& value) {
+        return words_in(value, "_").size() == 1 && is_for_failures(sim::lower_case(value));
+    };
+    return !is_named_like_bookkeeping(place) &&
+           (!outputs_.contains(place) ||
+            std::ranges::any_of(row | std::views::values, is_failed_status));
+}
+
+FailedJob failed_job_in(const Reference& reference, const Record& record, std::size_t last_fault) {
+    const TrialWrites& trial = *record.application.value().writes;
+    const FailureRecords records(reference, record);
+    std::set<std::string> usual = {""};
     for (const auto* const trials : {&reference.evidence().baselines, &reference.evidence().idle})
         for (const TrialWrites& each : *trials)
             for (std::size_t i = 0; i < each.writes.size(); ++i)
@@ -75,10 +113,11 @@ FailedJob failed_job_in(const Reference& reference, const TrialWrites& trial,
     for (const auto& [first, positions] : writes_by_row(trial)) {
         const std::size_t last = positions.back();
         const Write& write = trial.writes[last];
-        if (!write.after || logs.contains(write.place)) continue;
+        if (!write.after || is_named_like_bookkeeping(write.place)) continue;
         // A broker moves a message to its dead-letter queue without any step.
         const bool is_later = write.step >= last_fault || write.kind == Write::Kind::message;
         if (is_later && !usual.contains(shape_of_write(trial, last))) {
+            if (!records.can_hold(write.place, *write.after)) continue;
             job.marked_in.insert(write.place);
             job.is_retried |= waits_as_before(trial, last, last_fault);
         } else if (!trial.writes[first].before &&

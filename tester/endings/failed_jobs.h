@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "tester/endings/reference.h"
-#include "tester/history/ending.h"
+#include "tester/history/record.h"
 
 namespace redeliver::tester {
 
@@ -20,9 +20,21 @@ struct FailedJob {
     bool is_retried = false;
 };
 
+/// Says where a job that was given up can leave a record from which it can be run again. A log is
+/// no such place. Neither is a table that only the job itself writes, such as one of its
+/// deliveries, unless a row there gets a status such as `failed`.
+class FailureRecords {
+public:
+    FailureRecords(const Reference& reference, const Record& trial);
+
+    bool can_hold(const std::string& place, const Row& row) const;
+
+private:
+    std::set<std::string> outputs_;
+};
+
 /// `last_fault` is on the scale of `Write::step`.
-FailedJob failed_job_in(const Reference& reference, const TrialWrites& trial,
-                        std::size_t last_fault);
+FailedJob failed_job_in(const Reference& reference, const Record& record, std::size_t last_fault);
 
 /// The rows that a trial leaves in a state through which the baseline's only pass: rows that the
 /// baseline deletes again, or that it goes on to update in an ignored table.

@@ -454,6 +454,7 @@ void members(Of<SourceLine> /*type*/, auto& io, auto& it) {
 void members(Of<Sources> /*type*/, auto& io, auto& it) {
     io("lines", it.lines);
     io("libraries", it.libraries);
+    io("error", it.error);
 }
 
 void members(Of<StoredRun> /*type*/, auto& io, auto& it) {

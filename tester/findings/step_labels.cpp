@@ -1,13 +1,14 @@
-#include "tester/causes/step_labels.h"
+#include "tester/findings/step_labels.h"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "sim/ascii.h"
-#include "tester/causes/actions.h"
+#include "tester/findings/executed_steps.h"
 #include "tester/messages/request_history.h"
 #include "tester/messages/statements.h"
 
@@ -33,6 +34,7 @@ std::vector<std::string> columns_of(const Event& event) {
 
 std::string statement_at_fault(const Record& record) {
     constexpr std::size_t most_words = 16;
+    constexpr std::array<std::string_view, 4> values = {"BEGIN", "TRUE", "FALSE", "NULL"};
     const auto fault = std::ranges::find_if(
         record.events, [](const Event& each) { return each.fault.has_value(); });
     if (fault == record.events.end()) return {};
@@ -40,7 +42,7 @@ std::string statement_at_fault(const Record& record) {
     for (const std::string& word : words_outside_texts(sql_of(*fault)))
         if (words.size() < most_words && !word.empty() &&
             std::isalpha(static_cast<unsigned char>(word.front())) != 0 &&
-            !is_one_of(sim::upper_case(word), {"BEGIN", "TRUE", "FALSE", "NULL"}))
+            !std::ranges::contains(values, sim::upper_case(word)))
             words.push_back(masked(sim::lower_case(word)));
     return fmt::format("{}", fmt::join(words, " "));
 }
@@ -49,11 +51,19 @@ void StepLabels::add(const Record& record) {
     std::set<std::uint32_t> messages;
     for (const Step& step : record.steps) messages.insert(step.message);
     for (const std::uint32_t message : messages)
-        for (const Action& action : executed_steps(record, message))
-            if (std::string sql = sql_of(*action.event); !sql.empty()) {
-                variants_[action.step.name()].insert(action.columns);
-                statements_.emplace(action.step, Statement{std::move(sql), action.columns});
+        for (const auto& [event, step] : executed_steps(record, message))
+            if (std::string sql = sql_of(*event); !sql.empty()) {
+                const Columns columns = columns_of(*event);
+                variants_[step.name()].insert(columns);
+                statements_.emplace(step, Statement{std::move(sql), columns});
             }
+}
+
+StepLabels labels_of(const Record& baseline, const Record& trial) {
+    StepLabels labels;
+    labels.add(baseline);
+    labels.add(trial);
+    return labels;
 }
 
 std::string StepLabels::suffix(const std::string& name, const Columns& columns) const {

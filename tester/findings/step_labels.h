@@ -49,4 +49,6 @@ private:
     std::map<std::string, std::set<Columns>> variants_;
 };
 
+StepLabels labels_of(const Record& baseline, const Record& trial);
+
 }  // namespace redeliver::tester

@@ -30,6 +30,16 @@ bool has_retry(const Record& record) {
     return std::ranges::count(record.events, retry_event, &Event::what) > 0;
 }
 
+std::string server_of(const Step& step, const Record& record) {
+    if (const auto traits = record.traits.find(step); traits != record.traits.end())
+        return traits->second.server;
+    // `idle (PostgreSQL)`
+    const std::size_t name = step.command.find('(');
+    return name == std::string::npos
+               ? record.broker
+               : step.command.substr(name + 1, step.command.size() - name - 2);
+}
+
 const std::set<Assumption>& assumptions_in(const Record& record) {
     return record.application ? record.application->assumptions : record.assumptions;
 }

@@ -358,6 +358,9 @@ struct Record {
     bool only_measures() const { return lasting && !lasting->is_strict; }
 };
 
+/// The server that gets this step, or whose idle connections a fault there is about.
+std::string server_of(const Step& step, const Record& record);
+
 /// All that its verdict takes for true.
 const std::set<Assumption>& assumptions_in(const Record& record);
 

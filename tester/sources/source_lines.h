@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -29,6 +30,8 @@ struct Sources {
     /// The job libraries that each service uses, of those that redeliver knows. A service without
     /// any stack has no entry.
     std::map<std::string, std::set<std::string>> libraries = {};
+    /// The fault of the trial that they are from. One step may have another line after an error.
+    std::optional<PlannedFault> error = {};
 };
 
 Sources sources_of(const Record& record, const std::filesystem::path& project);

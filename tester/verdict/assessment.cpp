@@ -297,7 +297,7 @@ private:
             may_drop_job || result_.lacks_writes || !result_.other_values.empty();
         if (result_.differences.empty() || !lacks_work) return;
         const FailedJob job =
-            failed_job_in(*references_.baseline(), *result_.writes,
+            failed_job_in(*references_.baseline(), record_,
                           record_.fault_positions.at(record_.fault_positions.size() - 1));
         // 3. Two kills are no reason to drop a job without a record, and the user may forbid it.
         if (job.marked_in.empty() &&

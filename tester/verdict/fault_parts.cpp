@@ -11,15 +11,15 @@
 namespace redeliver::tester {
 namespace {
 
-using Harm = std::map<std::string, std::ptrdiff_t>;
+using RowCounts = std::map<std::string, std::ptrdiff_t>;
 
 /// For each table, its wrong rows and the writes that it has too many or too few. A total is one
 /// wrong row, however many jobs it lacks.
-Harm harm_in(const Record& record, const References& references) {
+RowCounts harm_in(const Record& record, const References& references) {
     const ApplicationResult& result = record.application.value();
     const std::vector<Write>& usual =
         references.without_controls(result.compared_order)->evidence().baselines.back().writes;
-    Harm harm;
+    RowCounts harm;
     for (const Breach& breach : judge(record, {{1, 1}}))
         if (!is_about_data(breach.promise)) harm[std::string(info_of(breach.promise).breach)] = 1;
     for (const TableDifference& each : result.differences) {
@@ -84,7 +84,7 @@ bool Verdicts::excuse_by_parts(const Observation& trial, Kind verdict, Record& r
     const Record alone = conclude(
         require({Purpose::part, trial.id, 0, {.fault = PlannedFault{backlog.at, kind}}}), verdict);
     if (alone.was_struck && alone.ending != Record::Ending::undecided) {
-        Harm own = harm_in(alone, references_);
+        RowCounts own = harm_in(alone, references_);
         const bool is_no_worse =
             std::ranges::all_of(harm_in(record, references_),
                                 [&](const auto& each) { return each.second <= own[each.first]; });

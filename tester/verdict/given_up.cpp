@@ -21,11 +21,13 @@ bool is_plain_word(const std::string& value) {
 }
 
 /// Empty unless a row shows that its work is not done.
-std::string changed_row_text(const ApplicationResult& result) {
+std::string changed_row_text(const ApplicationResult& result, const FailureRecords& records) {
     std::string text;
     for (const TableDifference& table : result.differences)
         for (const RowDifference& row : table.details) {
-            if (row.how != RowDifference::How::different) continue;
+            if (row.how != RowDifference::How::different ||
+                !records.can_hold(row.table, row.real.cells))
+                continue;
             if (text.empty()) text = fmt::format("the row in {} stays unfinished", row.table);
             for (const auto& [column, value] : row.real.cells) {
                 if (!row.baseline.contains(column) || !is_plain_word(value) || value == "absent")
@@ -41,8 +43,10 @@ std::string changed_row_text(const ApplicationResult& result) {
 /// Where missing work has left a record. Empty if it has left none.
 std::string record_text(const Reference& reference, const Record& record) {
     const ApplicationResult& result = record.application.value();
-    if (std::string text = changed_row_text(result); !text.empty()) return text;
-    const FailedJob job = failed_job_in(reference, *result.writes, record.fault_positions.at(0));
+    if (std::string text = changed_row_text(result, FailureRecords(reference, record));
+        !text.empty())
+        return text;
+    const FailedJob job = failed_job_in(reference, record, record.fault_positions.at(0));
     if (!job.marked_in.empty())
         return fmt::format("the job is given up, with a record in {}", *job.marked_in.begin());
     if (!result.stranded.empty()) return "the job stays in " + result.stranded.front().table;

@@ -27,7 +27,8 @@ TEST_F(FirstWorker, WritesACaseThatShowsTheFindingAgain) {
     const Finished found = test("no_unique_key", {"--only", "killed-before"});
     EXPECT_EQ(found.exit_code, 1) << found.err;
     EXPECT_THAT(found.out, AllOf(HasSubstr("damage     o-1 is processed again"),
-                                 HasSubstr("before it acknowledges"), HasSubstr("5 of 5 times"),
+                                 HasSubstr("It must be safe to repeat the work.\n"),
+                                 HasSubstr("killed before XACK"), HasSubstr("5 of 5 times"),
                                  HasSubstr("broke   XACK, 3 of 3 trials: killed before\n"),
                                  HasSubstr("redeliver test --case out/twice-o-1.json -- python3")));
 

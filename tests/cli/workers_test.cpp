@@ -77,12 +77,12 @@ TEST_F(WorkersTest, WritesAnIndexAndFilesForCI) {
                                               "1",      "--out",         "ci"};
     const Finished found = test("no_unique_key", options);
     EXPECT_EQ(found.exit_code, 1) << found.err;
-    EXPECT_THAT(found.out,
-                AllOf(HasSubstr("index      ci/report.html"), HasSubstr("repair     Take an id")));
+    EXPECT_THAT(found.out, AllOf(HasSubstr("index      ci/report.html"),
+                                 HasSubstr("need       It must be safe to repeat")));
     EXPECT_THAT(file("report.html"), HasSubstr("1 of 1 break <a href=\"trials/trial-1.html\""));
     EXPECT_THAT(file("junit.xml"), AllOf(HasSubstr("<failure"), HasSubstr("killed before: XACK")));
     EXPECT_THAT(file("annotations.txt"),
-                HasSubstr("title=redeliver test%3A TWICE::the worker is not idempotent"));
+                HasSubstr("title=redeliver test%3A TWICE::the work can be repeated if"));
     EXPECT_THAT(file("summary.md"), HasSubstr("### TWICE"));
     EXPECT_EQ(test("no_unique_key", {"--case", "ci/trials/trial-1.json"}).exit_code, 1);
 
@@ -123,9 +123,10 @@ TEST_F(WorkersTest, TriesPairsOfFaultsWhereOneIsNotEnough) {
     pairs.insert(pairs.end(), {"--faults", "2", "--first"});
     const Finished found = test("gives_up_early", pairs);
     EXPECT_EQ(found.exit_code, 1) << found.err;
-    EXPECT_THAT(found.out,
-                AllOf(HasSubstr("\npairs "), HasSubstr("left out"), HasSubstr("LOST       o-1"),
-                      HasSubstr("; then"), HasSubstr("--case out/lost-o-1-by-2.json")));
+    EXPECT_THAT(found.out, AllOf(HasSubstr("\npairs "), HasSubstr("left out"),
+                                 HasSubstr("LOST       A: the work can be lost"),
+                                 HasSubstr("damage     o-1 is never"), HasSubstr("; then"),
+                                 HasSubstr("--case out/lost-o-1-by-2.json")));
     const Finished again = test("gives_up_early", {"--case", "out/lost-o-1-by-2.json"});
     EXPECT_EQ(again.exit_code, 1) << again.err;
     EXPECT_THAT(again.out, HasSubstr("\nLOST "));
@@ -220,9 +221,7 @@ TEST_F(WorkersTest, WantsAPoisonedMessageToBeSetAside) {
     EXPECT_EQ(test("none", options).exit_code, 0);
     const Finished stuck = test("keeps_dead_letters", options);
     EXPECT_EQ(stuck.exit_code, 1);
-    EXPECT_THAT(
-        stuck.out,
-        HasSubstr("STUCK      the worker never gives up a job that always fails\ndamage     p-1"));
+    EXPECT_THAT(stuck.out, HasSubstr("STUCK      A: p-1"));
 }
 
 TEST_F(WorkersTest, TakesNoDeadLettersForWorkThatIsDone) {

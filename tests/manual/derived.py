@@ -106,11 +106,6 @@ def rules(program: Path) -> list[str]:
     return rows
 
 
-def causes(program: Path) -> list[str]:
-    rows = json.loads(subprocess.check_output([program, "review", "--causes", "--json"]))
-    return [f"| `{row['name']}` | {row['title']} | {row['lesson']} |" for row in rows]
-
-
 def derived(program: Path) -> dict[Path, str]:
     """What each file should hold."""
     faults = listed(program, "faults")
@@ -121,7 +116,6 @@ def derived(program: Path) -> dict[Path, str]:
     page = ROOT / "docs/reference/findings.md"
     header = "| finding | what happens to the message or the worker |"
     written[page] = with_rows(page.read_text(), header, findings())
-    written[page] = with_rows(written[page], "| cause | title | lesson |", causes(program))
     page = ROOT / "docs/guides/verdicts.md"
     written[page] = with_rows(page.read_text(), "| rule | what it allows | example |", rules(program))
     for path in sorted(SCHEMAS.glob("*.json")):

@@ -1,4 +1,5 @@
-// The first screen of a finding's page has the terminal's title, the damage, the steps and the repair.
+// The first screen of a finding's page has the terminal's title, the damage, the steps and the requirement.
+// The index page has the table of effects.
 // FOLDER gets a picture of each screen.
 //
 //     node tests/page/finding_test.mjs CHROMIUM REDELIVER FOLDER
@@ -51,8 +52,25 @@ async function check_first_screen(browser, name) {
     return tab;
 }
 
+async function check_effects(browser, width) {
+    const name = "cause-key-before-work";
+    review(name);
+    const tab = await browser.open(pathToFileURL(resolve(folder, name, "report.html")).href, {width, height: 1400});
+    const rows = await boxes(tab, ".effect.in_window .cells > *");
+    assert.deepEqual([rows[0].text, rows[2].text], ["INSERT seen", "A LOST payments"]);
+    const is_open = () => tab.value(`document.querySelector(".effect.in_window pre").checkVisibility()`);
+    assert.equal(await is_open(), false);
+    await tab.value(`document.querySelector(".effect.in_window summary").click()`);
+    assert.equal(await is_open(), true);
+    assert.match((await boxes(tab, ".effect.in_window pre"))[0].text, /killed before: INSERT payments/);
+    writeFileSync(resolve(folder, `effects-${width}.png`), await tab.screenshot());
+    const cut = (await boxes(tab, ".effects .cells > *, .found")).filter((each) => each.right > width);
+    assert.deepEqual(cut, [], `at ${width} px`);
+}
+
 const browser = await Browser.start(program);
 try {
+    for (const width of [1280, 390]) await check_effects(browser, width);
     const race = await check_first_screen(browser, "lost-update");
     const held = await boxes(race, "ol.why > .held > :last-child");
     const other = await boxes(race, "ol.why > .other > :last-child");

@@ -229,7 +229,6 @@ def review(program: Program, line: str) -> Answer:
         "exit": said.exit,
         "outcomes": dict(Counter(each["outcome"] for each in report["tried"])),
         "findings": sorted(each["what"] for each in report["findings"]),
-        "causes": sorted(each["cause"] for each in report["findings"] if each.get("cause")),
         "questions": sorted(each["place"] for each in report.get("questions", [])),
         "operations": {each["name"]: each["outcome"] for each in report.get("operations", [])},
         "limits": [

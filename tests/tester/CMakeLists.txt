@@ -11,12 +11,12 @@ add_layer_tests(tester
     TESTER
         accepted_endings_test.cpp
         accepted_findings_test.cpp
+        accepted_windows_test.cpp
         access_test.cpp
         application_trials_test.cpp
         baselines_test.cpp
         campaign_test.cpp
         conclude_test.cpp
-        damage_test.cpp
         database_address_test.cpp
         decoding_test.cpp
         effect_order_test.cpp
@@ -47,9 +47,9 @@ add_layer_tests(tester
         queue_trial_test.cpp
         redis_protocol_test.cpp
         row_pairs_test.cpp
-        causes_test.cpp
+        recorded_windows_test.cpp
         time_estimate_test.cpp
-        trial_groups_test.cpp
+        windows_test.cpp
         schedules_test.cpp
         secrets_test.cpp
         serial_orders_test.cpp

@@ -38,7 +38,7 @@ KnownBreaches accepting(const Breach& found, const TrialPlan& plan) {
     AcceptedFinding finding = {.promise = found.promise, .operation = found.operation};
     finding.add(found, plan);
     KnownBreaches written;
-    written.add(finding);
+    written.add(Acceptance{.findings = {finding}});
     return {written.text(), "accept.txt"};
 }
 

@@ -211,7 +211,8 @@ TEST(WorkerCampaign, TriesAFindingAgainWithFreshProcesses) {
     const CampaignResult result = try_all(workers);
     ASSERT_EQ(result.findings.size(), 1u);
     const Finding& finding = result.findings.front();
-    EXPECT_EQ(finding.breach, (Breach{Promise::none_twice, 2}));
+    EXPECT_EQ(finding.breach.promise, Promise::none_twice);
+    EXPECT_EQ(finding.breach.message, 2U);
     EXPECT_EQ(finding.plan.fault, culprit);
     EXPECT_EQ(finding.hits, 5u);
     const auto fresh = std::ranges::count_if(workers.asked, [&](const TrialPlan& plan) {
@@ -253,7 +254,8 @@ TEST(WorkerCampaign, KeepsAViolationOfATrialWhoseFaultNeverFired) {
         run, {.faults = {Fault::killed_before}, .expected = both_once}, [](const Record&) {},
         result);
     ASSERT_EQ(result.findings.size(), 1u);
-    EXPECT_EQ(result.findings.front().breach, (Breach{Promise::none_twice, 2}));
+    EXPECT_EQ(result.findings.front().breach.promise, Promise::none_twice);
+    EXPECT_EQ(result.findings.front().breach.message, 2U);
     EXPECT_FALSE(result.findings.front().plan.fault);
 }
 
@@ -343,7 +345,8 @@ TEST(WorkerCampaign, HasItsFirstFindingWhenSomebodyEndsIt) {
     EXPECT_THROW(tried_until_told(workers, {.on_trial = end_at_the_third}, result),
                  std::runtime_error);
     ASSERT_EQ(result.findings.size(), 1u);
-    EXPECT_EQ(result.findings.front().breach, (Breach{Promise::none_twice, 1}));
+    EXPECT_EQ(result.findings.front().breach.promise, Promise::none_twice);
+    EXPECT_EQ(result.findings.front().breach.message, 1U);
 }
 
 TEST(WorkerCampaign, TriesNoFaultWhereSlowWorkIsEnoughOfAFinding) {
@@ -361,7 +364,8 @@ TEST(WorkerCampaign, TriesNoFaultWhereSlowWorkIsEnoughOfAFinding) {
     try_every_fault(
         run, plan, [](const Record&) {}, result);
     ASSERT_EQ(result.findings.size(), 1u);
-    EXPECT_EQ(result.findings.front().breach, (Breach{Promise::none_taken, 1}));
+    EXPECT_EQ(result.findings.front().breach.promise, Promise::none_taken);
+    EXPECT_EQ(result.findings.front().breach.message, 1U);
     EXPECT_EQ(result.planned, 0u);
 }
 

@@ -6,7 +6,6 @@
 
 #include <fstream>
 
-#include "tester/campaign/confirming/trial_groups.h"
 #include "tester/campaign/coverage/evidence_gaps.h"
 #include "tester/campaign/planning/effect_plan.h"
 #include "tester/campaign/result/review.h"
@@ -158,7 +157,7 @@ TEST(Corpus, EachRunKeepsItsVerdict) {
 }
 
 /// tests/workers/compare_plans.sh names a folder with new runs.
-TEST(Corpus, TheSampleHasATrialOfEachCause) {
+TEST(Corpus, TheSampleHasATrialOfEachFinding) {
     const char* const folder = std::getenv("REDELIVER_ALL_STEPS_LOG");
     std::size_t count = 0;
     for (const auto& entry :
@@ -173,17 +172,19 @@ TEST(Corpus, TheSampleHasATrialOfEachCause) {
         std::vector<Fault> named = run.plan.faults;
         std::erase_if(named, [](Fault kind) { return first_row(kind).is_default; });
         const std::vector<PlannedFault> sample = plan.sample(all.whole_plan, named);
-        for (const Cause& cause : causes_of(all.tried, {})) {
+        for (const WindowGroup& group : window_groups(all.tried)) {
             ++count;
-            const PlannedFault& first = cause.trials.front().fault;
+            const Promise promise = group.promises().front();
+            const PlannedFault& first = group.windows.front().trials.front().fault;
             EXPECT_TRUE(std::ranges::any_of(
-                sample, [&](const PlannedFault& each) { return cause.has({.fault = each}); }))
-                << entry.path() << ": " << info_of(cause.promise).breach << ", " << first.fault.name
+                sample,
+                [&](const PlannedFault& each) { return group.has(promise, {.fault = each}); }))
+                << entry.path() << ": " << info_of(promise).breach << ", " << first.fault.name
                 << " at " << first.at.name();
         }
     }
     EXPECT_GT(count, 0U);
-    fmt::print("{} causes\n", count);
+    fmt::print("{} findings\n", count);
 }
 
 class ReviewCommand : public testing::Test {

@@ -15,6 +15,7 @@
 #include "reports/tester/key_steps.h"
 #include "reports/tester/row_words.h"
 #include "tester/topology/case.h"
+#include "tests/tester/located_trials.h"
 
 namespace redeliver::tester {
 namespace finding_words_test {
@@ -123,7 +124,7 @@ std::vector<std::string> key_steps_of(const Finding& finding) {
     return texts;
 }
 
-TEST(KeySteps, HaveAReadOnlyIfTheCauseNamesIt) {
+TEST(KeySteps, HaveAReadOnlyIfItIsABound) {
     Finding finding;
     finding.shown_steps = {send(finding.record, "GET stock", {}, Access::reads)};
     send(finding.record, "GET settings", {}, Access::reads);
@@ -134,7 +135,7 @@ TEST(KeySteps, HaveAReadOnlyIfTheCauseNamesIt) {
                 ElementsAre("GET stock", "SET stock", "killed before: XACK"));
 }
 
-TEST(KeySteps, AreTwelveWithTheFaultTheCauseAndTheEnd) {
+TEST(KeySteps, AreTwelveWithTheFaultTheBoundAndTheEnd) {
     Finding finding;
     finding.shown_steps = {send(finding.record, "SET mark")};
     for (int i = 1; i <= 20; ++i) send(finding.record, fmt::format("SET before-{}", i));
@@ -204,12 +205,23 @@ TEST(RowLine, HasMarksOnlyForFiles) {
 class BugsOf : public testing::Test {
 protected:
     /// Adds a confirmed finding, which `bugs` calls `name`.
-    reports::FindingReport& add(const std::string& name, Promise promise,
-                                const CauseId& cause = {}) {
+    reports::FindingReport& add(const std::string& name, Promise promise) {
         findings.push_back(
             {.breach = {promise, 1}, .plan = {}, .tries = 1, .hits = 1, .record = {}});
         return reported.emplace_back(
-            reports::FindingReport{.finding = &findings.back(), .key = name, .cause = cause});
+            reports::FindingReport{.finding = &findings.back(), .key = name});
+    }
+
+    /// The same with a window that opens at `line`.
+    void add(const std::string& name, const Harm& harm, const std::string& operation,
+             std::uint32_t line) {
+        add(name, harm.kind).source = {{"A", {"app.py", line}}};
+        Tried tried =
+            located_trials::trial(located_trials::course_of("app", {"A", "B"}), 1, {harm});
+        tried.operation = operation;
+        const WindowGroup group = window_groups({tried}).at(0);
+        findings.back().window_id = group.id;
+        findings.back().windows = group.windows;
     }
 
     std::vector<std::string> bugs() const {
@@ -237,25 +249,19 @@ TEST_F(BugsOf, ListsLostThenRepeatedThenOtherThenUnconfirmed) {
     EXPECT_THAT(bugs(), ElementsAre("lost", "twice", "different", "stuck", "unconfirmed"));
 }
 
-TEST_F(BugsOf, LeadsEachBugWithItsWorstDamage) {
-    add("twice", Promise::none_twice, {"not-idempotent", "app"});
-    add("different", Promise::none_different, {"no-outbox", "app"});
-    add("lost", Promise::none_lost, {"no-outbox", "app"});
+TEST_F(BugsOf, ListsARepeatedMailBeforeALostRecord) {
+    add("record", located_trials::lost("notices"), "", 10);
+    add("mail", located_trials::twice("mail"), "", 20);
 
-    EXPECT_THAT(bugs(), ElementsAre("lost, also different", "twice"));
+    EXPECT_THAT(bugs(), ElementsAre("mail", "record"));
 }
 
-TEST_F(BugsOf, MergesSwallowedErrorsOnlyIfTheyHaveOneSourceLine) {
-    const auto swallowed = [&](const std::string& site, const std::string& line) {
-        add(site, Promise::none_lost, {"swallowed-error", "app", "", site}).error_line = line;
-    };
-    swallowed("A", "app.py:10");
-    swallowed("B", "app.py:20");
-    swallowed("C", "app.py:10");
-    swallowed("D", "");
-    swallowed("E", "");
+TEST_F(BugsOf, MergesOperationsOnlyIfTheirGapOpensAtOneLine) {
+    add("A", located_trials::lost("orders"), "POST /a", 10);
+    add("B", located_trials::lost("orders"), "POST /b", 20);
+    add("C", located_trials::lost("refunds"), "POST /c", 10);
 
-    EXPECT_THAT(bugs(), ElementsAre("A, also C", "B", "D", "E"));
+    EXPECT_THAT(bugs(), ElementsAre("A, also C", "B"));
 }
 
 TEST(HalfDoneLine, StillAcceptsAFailedRequestThatHasRepeatedARow) {

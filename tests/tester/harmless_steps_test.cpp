@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "tester/campaign/result/review.h"
-#include "tester/causes/actions.h"
 #include "tester/evidence/evidence_file.h"
+#include "tester/findings/executed_steps.h"
 #include "tests/source_root.h"
 
 namespace redeliver::tester {
@@ -55,7 +55,7 @@ void add_clutter(Record& record, const std::string& name, const Clutter& clutter
     if (!record.application || !record.application->writes || record.application->has_lock_wait)
         return;
     std::map<Step, std::ptrdiff_t> first_events;
-    for (const Action& action : actions_of(record, 1, {}))
+    for (const ExecutedStep& action : executed_steps(record, 1))
         if (action.step.name() == name)
             first_events.emplace(action.step, action.event - record.events.data());
     std::map<std::ptrdiff_t, Step, std::greater<>> places;
@@ -106,28 +106,24 @@ StoredRun with_clutter(StoredRun run, std::mt19937& random) {
     return run;
 }
 
-/// Each finding, and each violation of each trial, with its cause.
+/// The kind of each finding, and each violation of each trial.
 std::set<std::string> violations_in(const StoredRun& run, const Result& result) {
     std::set<std::string> all;
-    const auto add = [&](const std::string& where, const Breach& breach,
-                         const std::optional<Diagnosis>& diagnosis) {
-        all.insert(fmt::format("{}: {} {}", where, info_of(breach.promise).breach,
-                               diagnosis ? diagnosis->id.name : ""));
+    const auto add = [&](const std::string& where, const Breach& breach) {
+        all.insert(fmt::format("{}: {}", where, info_of(breach.promise).breach));
     };
-    const CampaignResult& campaign = result.campaign.value();
-    for (const Finding& each : campaign.findings) add("finding", each.breach, each.diagnosis);
+    for (const Finding& each : result.campaign.value().findings) add("finding", each.breach);
     const Verdicts verdicts(*run.evidence, run.setup);
     for (const TrialId id : run.campaign) {
         const TrialPlan& plan = run.evidence->at(id).plan;
         const Record record = verdicts.assessed(plan, run.evidence->at(id).record);
         for (const Breach& breach : judge(record, {{1, 1}}))
-            add(fmt::format("trial {}", id), breach,
-                diagnose({breach, plan, record, campaign.calm}));
+            add(fmt::format("trial {}", id), breach);
     }
     return all;
 }
 
-TEST(HarmlessSteps, ChangeNoViolationAndNoCause) {
+TEST(HarmlessSteps, ChangeNoViolation) {
     constexpr std::uint32_t seeds = 3;
     std::size_t questions = 0;
     for (const auto& entry :

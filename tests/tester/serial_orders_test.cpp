@@ -79,6 +79,12 @@ Write becomes(int n, const char* from, const char* to) {
     return update("jobs", {{"id", key(n)}, {"state", from}}, {{"state", to}});
 }
 
+Record with_writes(const Writes& writes) {
+    Record record;
+    record.application.emplace().writes = std::make_shared<const TrialWrites>(trial(7, writes));
+    return record;
+}
+
 TEST(FailedJobs, NeedAWriteAfterTheLastFaultAndNothingThatWaits) {
     Reference::Evidence evidence = evidence_of([](int n) {
         return Writes{at(1, job(n)),
@@ -91,13 +97,34 @@ TEST(FailedJobs, NeedAWriteAfterTheLastFaultAndNothingThatWaits) {
     evidence.ignored = {"jobs"};
     const Reference reference(evidence);
     Writes writes = {at(1, job(7)), at(1, parent(7)), at(2, becomes(7, "queued", "running"))};
-    EXPECT_THAT(failed_job_in(reference, trial(7, writes), 3).marked_in, IsEmpty());
+    EXPECT_THAT(failed_job_in(reference, with_writes(writes), 3).marked_in, IsEmpty());
     writes.push_back(at(4, becomes(7, "running", "parked")));
-    EXPECT_THAT(failed_job_in(reference, trial(7, writes), 3).marked_in, ElementsAre("jobs"));
-    EXPECT_THAT(failed_job_in(reference, trial(7, writes), 5).marked_in, IsEmpty());
-    EXPECT_THAT(failed_job_in(reference, trial(7, writes), 3).awaited_in, ElementsAre("parents"));
+    EXPECT_THAT(failed_job_in(reference, with_writes(writes), 3).marked_in, ElementsAre("jobs"));
+    EXPECT_THAT(failed_job_in(reference, with_writes(writes), 5).marked_in, IsEmpty());
+    EXPECT_THAT(failed_job_in(reference, with_writes(writes), 3).awaited_in,
+                ElementsAre("parents"));
     writes.push_back(at(4, removal(parent(7))));
-    EXPECT_THAT(failed_job_in(reference, trial(7, writes), 3).awaited_in, IsEmpty());
+    EXPECT_THAT(failed_job_in(reference, with_writes(writes), 3).awaited_in, IsEmpty());
+}
+
+TEST(FailedJobs, AreNotKeptInALogOrInWhatOnlyTheJobWrites) {
+    const auto delivery = [](int n) { return insert("deliveries", {{"id", key(n)}}); };
+    const Reference reference(evidence_of([&](int n) {
+        return Writes{at(1, job(n)), at(3, delivery(n))};
+    }));
+    const auto marked_in = [&](const Write& last) {
+        Record record = with_writes({at(1, job(7)), at(4, last)});
+        record.steps = {{"INSERT jobs"}, {"SELECT jobs"}, {"POST /hook"}, {"INSERT"}};
+        for (const Step& step : record.steps) record.traits[step].is_late = step == record.steps[1];
+        record.fault_positions = {3};
+        return failed_job_in(reference, record, 3).marked_in;
+    };
+    EXPECT_THAT(marked_in(insert("error_log", {{"job", key(7)}})), IsEmpty());
+    EXPECT_THAT(marked_in(insert("deliveries", {{"id", key(7)}, {"note", "an error came"}})),
+                IsEmpty());
+    EXPECT_THAT(marked_in(insert("deliveries", {{"id", key(7)}, {"state", "failed"}})),
+                ElementsAre("deliveries"));
+    EXPECT_THAT(marked_in(insert("parked", {{"job", key(7)}})), ElementsAre("parked"));
 }
 
 }  // namespace serial_orders_test

@@ -81,7 +81,8 @@ TEST(SeveralFaults, StrikeTwiceWhereTheFirstOneHasChangedSomething) {
         EXPECT_EQ(pair.outcome, Tried::Outcome::broken);
     }
     ASSERT_EQ(result.findings.size(), 1u);
-    EXPECT_EQ(result.findings.front().breach, (Breach{Promise::none_lost, 1}));
+    EXPECT_EQ(result.findings.front().breach.promise, Promise::none_lost);
+    EXPECT_EQ(result.findings.front().breach.message, 1U);
     EXPECT_EQ(result.findings.front().plan.then.size(), 1u);
     EXPECT_EQ(result.findings.front().hits, 5u);
 }
@@ -143,7 +144,8 @@ TEST(SeveralFaults, EndWhereNothingIsLeftToBeDrawn) {
 /// The simplest trial that loses a message as `tried` does.
 Finding simplified(const RunTrial& run, const CampaignPlan& plan, const Tried& tried) {
     Finding finding = {.breach = tried.breaches.front(), .plan = plan_of(tried), .record = {}};
-    Findings(run, plan).simplify({tried}, finding, plan.tries_of_a_finding);
+    const CampaignResult result;
+    Findings(run, plan, result).simplify({tried}, finding, plan.tries_of_a_finding);
     return finding;
 }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks that the default plan has a trial of each cause that --all-steps finds, in each wrong application of the
+# Checks that the default plan has a trial of each finding that --all-steps finds, in each wrong application of the
 # named tests.
 #
 #   tests/workers/compare_plans.sh BUILD_FOLDER ARGUMENT_OF_VERDICTS.SH...
@@ -12,4 +12,4 @@ export REDELIVER_ALL_STEPS_LOG=$build/all-steps
 rm -rf "$REDELIVER_ALL_STEPS_LOG"
 cmake --build "$build" --target tester_quick_tests
 "$(dirname "${BASH_SOURCE[0]}")/verdicts.sh" "$build/redeliver" "$@"
-"$build/tester_quick_tests" --gtest_filter=Corpus.TheSampleHasATrialOfEachCause
+"$build/tester_quick_tests" --gtest_filter=Corpus.TheSampleHasATrialOfEachFinding

@@ -71,7 +71,7 @@ def lead():
             with connect() as database:
                 claim = "update leader set until = now() + '1 minute' where until < now() returning 1"
                 if database.execute(claim).fetchone():
-                    child = multiprocessing.Process(target=poll_as_leader)
+                    child = multiprocessing.get_context("fork").Process(target=poll_as_leader)
                     child.start()
         time.sleep(30)
 

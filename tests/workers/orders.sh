@@ -47,14 +47,14 @@ poison=(--poison 'order=o-{n} cents=0' --workers 1 --only published-twice)
 case $2 in
 go)
     run 1 go tutorial
-    expect 'TWICE the worker is not idempotent: it repeats POST /charges [^:]*damage o-[0-9]+ is processed again'
-    expect 'ENDED an error stops the worker'
+    expect 'TWICE A \(repeat[a-z, ]*\): the work can be repeated if the worker stops after POST /charges'
+    expect 'ENDED . \(stall\): the worker exits if'
     run 0 go repaired
     expect 'passed: no violation in [0-9]{2,} trials'
     ;;
 go-retries)
     run 1 go tutorial --restart --faults 2 --only failed --only request-lost
-    expect 'damage o-[0-9]+ is never [^:]*before Produce orders.retry.1m'
+    expect 'the work can be lost if [^:]*Produce orders.retry.1m'
     run 0 go repaired --verbose --faults 2 --only failed --only request-lost
     expect 'then Produce orders.retry.1m'
 
@@ -64,7 +64,7 @@ go-retries)
     ;;
 spring)
     run 1 spring tutorial --first --only answer-lost
-    expect 'damage o-[0-9]+ is processed again[^:]*when the connection breaks after POST /charges'
+    expect 'the work can be repeated if the worker gets no reply to POST /charges'
     run 0 spring repaired
     expect 'passed: no violation in [0-9]{2,} trials'
     ;;

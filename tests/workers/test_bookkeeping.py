@@ -50,7 +50,7 @@ class Essentials(WithAnswers):
 
     def test_first_stops_at_the_bug_beside_the_metric(self):
         found = self.finds({"HALF DONE"}, *api("orders", "two_writes"), *only("killed-before"), "--first")
-        self.assertEqual(found["HALF DONE"]["cause"], "two-transactions")
+        self.assertEqual(found["HALF DONE"]["shape"], "gap")
         self.assertIn("leaves changes in Redis order:{key}", found["HALF DONE"]["sentence"])
 
 
@@ -72,8 +72,8 @@ class Bookkeeping(WithAnswers):
         self.answer(line)
         self.command(0, "review")
         finding = self.finds({"TWICE"}, *billing("stray_commit"), "--first")["TWICE"]
-        self.assertEqual(finding["cause"], "two-transactions")
-        self.assertIn("db.commit()", json.dumps(finding["source"]))
+        self.assertEqual(finding["shape"], "repeat")
+        self.assertEqual([each["step"] for each in finding["source"]], ["INSERT invoices", "UPDATE plans"])
 
     def test_log_of_a_worker(self):
         options = (*only("killed-before"), *worker("audits"))
@@ -83,28 +83,28 @@ class Bookkeeping(WithAnswers):
         self.gives(0, [], *options)
 
 
-class CheckedCauses(WithAnswers):
-    def test_read_under_a_lock_is_not_called_stale(self):
+class CheckedWindows(WithAnswers):
+    def test_race_opens_at_its_read(self):
         options = (*api("router"), *DATABASE, *only("requests-overlap"), "--first")
-        output = self.gives(1, ["checks with SELECT agents"], *options)
-        self.assertNotIn("has ended before", " ".join(output.split()))
+        self.gives(1, ["api is between SELECT agents and"], *options)
 
     def test_three_attempts_are_not_called_one(self):
         command = (sys.executable, str(HERE / SCRIPT), "impatient_worker")
-        options = ("--workers", "1", "--messages", "1", "--restart", *only("long-outage"))
-        self.gives(1, ["uses up the attempts of a job"], *options, "--", *command)
+        options = ("--json", "--workers", "1", "--messages", "1", "--restart", *only("long-outage"))
+        output = self.gives(1, [], *options, "--", *command)
+        self.assertNotIn("no attempt follows", output)
 
     def test_resent_mark(self):
         options = ("--first", *only("answer-lost"), *worker("marks_first"))
-        self.gives(1, ["stores its key with SET before the work"], *options)
+        self.gives(1, ["gets no reply to SET", "(gets nothing in place of OK, after SET"], *options)
 
     def test_request_that_succeeds_is_not_called_retried(self):
         options = (*api("swallows_error"), *DATABASE, *only("request-retried"), "--first")
-        output = self.gives(1, ["goes on after an error at UPDATE plans"], *options)
+        output = self.gives(1, ["gets an error at UPDATE plans"], *options)
         self.assertNotIn("is retried", " ".join(output.split()))
 
     def test_swallowed_error_is_one_finding_with_and_without_a_retry(self):
         options = (*api("swallows_error"), *DATABASE, *only("request-retried", "request-lost"))
         output = self.gives(1, [], "--json", *options)
         findings = json.loads(output[output.index("{\n") :])["findings"]
-        self.assertEqual([each["cause"] for each in findings], ["swallowed-error"])
+        self.assertEqual([each["shape"] for each in findings], ["error"])

@@ -1,6 +1,6 @@
-"""A finding shows the cause of its bug, and the suggested fix makes the test pass. verdicts.sh runs this.
+"""Each bug lies inside the window of its finding, and its repair makes the test pass. verdicts.sh runs this.
 
-Each application in causes/ has a wrong form with one bug, and a repaired form that follows the suggested fix.
+Each application in causes/ has a wrong form with one bug, and a form with the manual's repair.
 """
 
 import json
@@ -16,8 +16,6 @@ class Case(NamedTuple):
     module: str
     services: str
     fault: str
-    # By default, the cause is the name of the application.
-    cause: str = ""
     paths: tuple[str, ...] = ("orders/{key}",)
     options: tuple[str, ...] = ()
     postgres: bool = True
@@ -34,10 +32,10 @@ APPLICATIONS = {
     "skipped-row": Case("publishing", "api relay", "requests-overlap", options=("--horizon", "1m")),
     "unconfirmed-publish": Case("publishing", "api relay", "request-lost"),
     "ack-before-work": Case("consuming", "api worker", "killed-before"),
-    "answer-before-work": Case("consuming", "api", "killed-before", cause="ack-before-work"),
+    "answer-before-work": Case("consuming", "api", "killed-before"),
     "swallowed-error": Case("consuming", "api worker", "request-lost"),
-    "error-as-final": Case("consuming", "api worker", "answer-lost", cause="no-retry"),
-    "error-as-decline": Case("consuming", "api", "answer-lost", cause="no-retry"),
+    "error-as-final": Case("consuming", "api worker", "answer-lost"),
+    "error-as-decline": Case("consuming", "api", "answer-lost"),
     "not-idempotent": Case("consuming", "api worker", "killed-before"),
     "key-before-work": Case("consuming", "api worker", "killed-before"),
     "changing-key": Case("consuming", "api worker", "killed-before", postgres=False),
@@ -48,18 +46,17 @@ APPLICATIONS = {
         paths=("parcels/{key}/packed/1", "parcels/{key}/shipped/2"),
         options=("--horizon", "1m"),
     ),
-    "exclusive-queue": Case("subscriptions", "api worker", "killed-before", cause="temporary-queue"),
+    "exclusive-queue": Case("subscriptions", "api worker", "killed-before"),
     "random-group": Case(
         "subscriptions",
         "api worker",
         "killed-before",
-        cause="anonymous-group",
         options=("--topic", "orders"),
     ),
     "no-reconnect": Case("subscriptions", "api worker", "request-lost"),
     "no-takeover": Case("jobs", "api worker", "killed-before"),
     "exit-during-job": Case("jobs", "api worker", "terminated"),
-    "recovery-at-start": Case("scheduling", "api worker", "deployment", cause="exit-during-job"),
+    "recovery-at-start": Case("scheduling", "api worker", "deployment"),
     "schedule-in-each-replica": Case("scheduling", "api", "second-replica"),
     "schedule-lost-at-restart": Case("scheduling", "api", "deployment"),
     "schedule-added-at-each-start": Case("scheduling", "api", "deployment"),
@@ -72,6 +69,48 @@ APPLICATIONS = {
     "run-not-resumed": Case("scheduling", "billing", "killed-before", paths=()),
     "error-ends-schedule": Case("scheduling", "billing", "request-lost", paths=(), postgres=False),
 }
+
+
+# The shape, and the effects that the bug lies between. Damage that comes at no step has no bounds.
+WINDOWS = {
+    "two-transactions": ("gap", "COMMIT (orders)", "COMMIT (invoices)"),
+    "key-after-work": ("repeat", "INSERT payments", "INSERT seen"),
+    "check-then-act": ("race", "the start", "INSERT payments"),
+    "lost-update": ("race", "the start", "COMMIT (accounts)"),
+    "no-outbox": ("gap", "COMMIT (orders)", "basic.publish orders"),
+    "publish-before-commit": ("gap", "basic.publish orders", "COMMIT (orders)"),
+    "marked-before-publish": ("gap", "UPDATE outbox (sent)", "basic.publish orders"),
+    "skipped-row": ("race", "the start", "COMMIT (orders, outbox)"),
+    "unconfirmed-publish": ("error", "the start", "basic.publish orders"),
+    "ack-before-work": ("gap", "basic.ack orders", "INSERT invoices"),
+    "answer-before-work": ("gap", "the start", "INSERT invoices"),
+    "swallowed-error": ("error", "basic.deliver orders", "INSERT invoices"),
+    "error-as-final": ("POST /charges", "UPDATE charges (status)"),
+    "error-as-decline": ("POST /charges", "UPDATE charges (status)"),
+    "not-idempotent": ("repeat", "INSERT payments", "basic.ack orders"),
+    "key-before-work": ("gap", "INSERT seen", "INSERT payments"),
+    "changing-key": ("repeat", "POST /charges", "basic.ack orders"),
+    "older-event-wins": ("race", "basic.deliver orders", "INSERT parcels"),
+    "exclusive-queue": ("gap", "the start", "INSERT invoices"),
+    "random-group": ("stall", "the start", "INSERT invoices"),
+    "no-reconnect": ("stall", "the start", "basic.ack orders"),
+    "no-takeover": ("gap", "UPDATE jobs (state)", "COMMIT (invoices, jobs)"),
+    "exit-during-job": ("gap", "LPOP jobs", "COMMIT (invoices)"),
+    "recovery-at-start": ("stall", "UPDATE outbox (worker)", "DELETE outbox"),
+    "schedule-in-each-replica": (),
+    "schedule-lost-at-restart": (),
+    "schedule-added-at-each-start": (),
+    "timer-in-memory": (),
+    "lost-in-batch": (),
+    "early-event-dropped": (),
+    "run-repeats-work": ("repeat", "POST /charges", "UPDATE customers (due)"),
+    "run-not-resumed": ("gap", "UPDATE customers (due)", "POST /charges"),
+    "error-ends-schedule": ("error", "the start", "POST /reports"),
+}
+
+
+def window_of(finding):
+    return tuple(finding[key] for key in ("shape", "after", "before") if key in finding)
 
 
 def application(name, form):
@@ -93,11 +132,8 @@ def make_test(name):
         output = self.gives(1, [], "--json", *application(name, "wrong"))
         self.gives(0, [], "--json", *application(name, "repaired"))
         findings = json.loads(output[output.index("{\n") :])["findings"]
-        self.assertEqual(
-            {each.get("cause") for each in findings},
-            {APPLICATIONS[name].cause or name},
-            [(each["what"], each["sentence"]) for each in findings],
-        )
+        self.assertEqual(len({each.get("window") for each in findings}), 1, findings)
+        self.assertEqual(window_of(findings[0]), WINDOWS[name], findings[0])
 
     return test
 
@@ -112,16 +148,16 @@ for name in APPLICATIONS:
 
 class Workers(WithApplication):
     def test_mistakes_of_a_stream_worker(self):
-        for mistake, fault, cause in [
-            ("acknowledges_first", "killed-after", "ack-before-work"),
-            ("no_unique_key", "killed-before", "not-idempotent"),
-            ("marks_first", "killed-after", "key-before-work"),
-            ("reads_only_new", "killed-after", "no-takeover"),
-            ("ends_when_cut", "request-lost", "uncaught-error"),
+        for mistake, fault, window in [
+            ("acknowledges_first", "killed-after", ("gap", "XACK")),
+            ("no_unique_key", "killed-before", ("repeat", "XREADGROUP")),
+            ("marks_first", "killed-after", ("gap", "SET seen:{}")),
+            ("reads_only_new", "killed-after", ("stall", "XREADGROUP")),
+            ("ends_when_cut", "request-lost", ("stall", "the start")),
         ]:
             with self.subTest(mistake):
                 options = ("--json", *only(fault), "--effects", "cat done.txt", "--first")
                 worker = (sys.executable, str(HERE / "worker.py"), mistake, "{name}", ".")
                 output = self.gives(1, [], *options, "--", *worker)
                 findings = json.loads(output[output.index("{\n") :])["findings"]
-                self.assertEqual({each.get("cause") for each in findings}, {cause}, findings)
+                self.assertEqual({window_of(each)[:2] for each in findings}, {window}, findings)

@@ -43,9 +43,7 @@ class Workers(WithApplication):
     def test_lines_are_those_that_call_the_helper(self):
         finding = self.finds({"TWICE"}, *self.options())["TWICE"]
         self.assertEqual(places(finding), [("pay, now.py", 16), ("pay, now.py", 17)])
-        self.assertEqual(
-            finding["when"], "its worker is killed after its INCRBY, and before it acknowledges the message"
-        )
+        self.assertEqual((finding["after"], finding["before"]), ("INCRBY paid:{}", "XACK"))
         annotation = (self.folder / "out/annotations.txt").read_text()
         self.assertIn("file=pay%2C now.py,line=16", annotation)
         self.assertEqual(annotation.count("\n"), 1)
@@ -58,11 +56,12 @@ class Workers(WithApplication):
         self.assertNotIn("source", finding)
         self.assertIn("did not run", finding["why_no_source"])
 
-    def test_pass_fits_in_twelve_lines(self):
+    def test_pass_is_short_and_shows_what_is_safe(self):
         command = [os.environ["REDELIVER"], "test", *self.options("right")]
         output = subprocess.check_output(command, cwd=self.folder, text=True)
         self.assertIn("passed: no violation", output)
-        self.assertLessEqual(len(output.splitlines()), 17, output)
+        self.assertLessEqual(len(output.splitlines()), 21, output)
+        self.assertRegex(output, r"\n +SET paid:{} +pay, now.py:16 +no damage\n")
 
 
 class Shop(WithApplication):
@@ -73,23 +72,23 @@ class Shop(WithApplication):
         output = self.gives(1, [], "--json", "--procfile", "Procfile", "--postgres", "empty", *SHOP_REQUEST)
         findings = json.loads(output[output.index("{\n") :])["findings"]
         self.assertTrue(all(each["confirmed"] and "source" in each for each in findings), output)
-        found = {
-            (each["service"], each["cause"]): " | ".join(line["code"] for line in each["source"])
-            for each in findings
-        }
+        found = {}
+        for each in findings:
+            lines = " | ".join(line["code"] for line in each["source"])
+            found.setdefault(each["window"], ((each["service"], each["what"], each["shape"]), lines))
         expected = {
-            ("api", "two-transactions"): r"execute\(insert, order\) \| .*insert into requests",
-            ("api", "key-after-work"): r"select from requests .* \| .*insert into requests",
-            ("relay", "marked-before-publish"): r"execute\(take\): \| .*basic_publish",
-            ("relay", "uncaught-error"): "basic_publish",
-            ("billing", "not-idempotent"): r"update customers .* \| .*insert into payments",
-            ("billing", "unsettled-message"): "update customers",
-            ("billing", "uncaught-error"): r"channel.consume|basic_ack",
-            ("mailer", "unsettled-message"): "sendmail",
-            ("mailer", "no-reconnect"): r"channel.consume|basic_ack",
+            ("api", "HALF DONE", "gap"): r"execute\(insert, order\) \| .*insert into requests",
+            ("api", "TWICE", "race"): r"select from requests .* \| .*insert into requests",
+            ("relay", "LOST", "gap"): r"execute\(take\): \| .*basic_publish",
+            ("relay", "ENDED", "stall"): "basic_publish",
+            ("billing", "TWICE", "repeat"): r"update customers .* \| .*basic_ack",
+            ("billing", "STUCK", "stall"): "update customers",
+            ("billing", "ENDED", "stall"): r"channel.consume|basic_ack",
+            ("mailer", "STUCK", "stall"): "sendmail",
+            ("mailer", "DEAF", "stall"): r"channel.consume|basic_ack",
         }
-        self.assertEqual(set(found), set(expected))
-        for bug, lines in expected.items():
-            self.assertRegex(found[bug], lines)
+        self.assertCountEqual([bug for bug, _ in found.values()], expected)
+        for bug, lines in found.values():
+            self.assertRegex(lines, expected[bug])
         different = next(each for each in findings if each["what"] == "DIFFERENT")
         self.assertEqual(different["rows"], ["different in customers: id=1 balance=8002 (should be 9001)"])

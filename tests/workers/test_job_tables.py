@@ -12,6 +12,8 @@ create table hooks (id int primary key, is_on boolean); insert into hooks values
 create table api_keys (id int primary key, used timestamptz);
 insert into api_keys values (1, '2020-01-01 10:00')"""
 
+CLAIM = "UPDATE jobs (claimed)"
+
 
 def app(*arguments, horizon="2m", sender="--request"):
     command = service("app", "job_table_service.py", *arguments)
@@ -19,8 +21,9 @@ def app(*arguments, horizon="2m", sender="--request"):
     return (*command, *new_database(SCHEMA), *options)
 
 
-def causes_in(report):
-    return {each.get("cause") for each in report.findings}
+def openings_in(report):
+    """The shape of each finding, and the effect at which its window opens."""
+    return {(each.get("shape"), each.get("after")) for each in report.findings}
 
 
 class Time(WithRows):
@@ -29,93 +32,81 @@ class Time(WithRows):
 
     def test_no_lease(self):
         report = self.report(1, *app("note", horizon=None), *only("killed-before"), "--first")
-        self.assertEqual(causes_in(report), {"no-takeover"})
+        self.assertEqual(openings_in(report), {("gap", CLAIM)})
 
     def test_jump_waits_for_a_slow_round_of_polls(self):
         report = self.report(0, *app("slow_round"), *only("killed-before"))
         self.assertNotIn("the clock skips at most", report.notes)
 
 
-class Causes(WithRows):
+class Windows(WithRows):
     def test_job_that_is_taken_with_two_queries(self):
         report = self.report(1, *app("mapped_jobs"), *only("killed-before"))
-        self.assertEqual(causes_in(report), {"no-takeover"})
+        self.assertEqual(openings_in(report), {("gap", "UPDATE jobs (state)")})
 
     def test_failure_that_is_stored_with_the_usual_statement(self):
-        report = self.report(1, *app("mapped_jobs"), *only("failed"))
-        self.assertEqual(causes_in(report), {"no-retry"})
+        [finding] = self.report(1, *app("mapped_jobs"), *only("failed")).findings
+        self.assertIn("app gets an error at POST /pages", finding["title"])
 
-    def test_work_after_the_answer_lacks_an_outbox_at_any_of_its_calls(self):
+    def test_work_after_the_answer_and_a_swallowed_commit_are_two_findings(self):
         report = self.report(1, *app("in_memory", "answers_first"), *only("killed-before", "request-lost"))
-        titles = {each["title"] for each in report.findings}
-        self.assertEqual(causes_in(report), {"no-outbox", "swallowed-error"})
-        self.assertIn("app answers with a success although its COMMIT has failed", titles)
+        self.assertEqual(openings_in(report), {("gap", "COMMIT (notes)"), ("error", "the start")})
 
     def test_update_that_records_a_failure_is_no_repeat(self):
         report = self.report(1, *app("hook"), *only("answer-lost"))
-        self.assertIn(
-            "no-retry", {each.get("cause") for each in report.findings if each["what"] == "DIFFERENT"}
-        )
+        [finding] = [each for each in report.findings if each["what"] == "DIFFERENT"]
+        self.assertRegex(finding["next"], r"^app-1: UPDATE hooks")
+        self.assertEqual(finding["untested_advice"], "")
 
     def test_check_behind_a_with_clause(self):
-        report = self.report(1, *app("announce"), *only("requests-overlap"))
-        self.assertEqual(causes_in(report), {"check-then-act"})
+        [finding] = self.report(1, *app("announce"), *only("requests-overlap")).findings
+        self.assertRegex(finding["title"], r"between SELECT \w+ and INSERT tickets")
 
-    def test_finished_job_whose_row_stays_is_not_told_to_run_again(self):
+    def test_finished_job_whose_row_stays_has_lost_only_its_delete(self):
         report = self.report(1, *app("events"), *only("request-lost"))
-        at_delete = [each for each in report.findings if each["fault"]["command"] == "DELETE jobs"]
-        self.assertEqual([each.get("cause") for each in at_delete], [None])
+        self.assertEqual(len({each["window"] for each in report.findings}), 1, report.findings)
 
-    def test_time_stamp_is_not_the_start_of_the_work(self):
+    def test_time_stamp_is_an_effect_like_any_other(self):
         (finding,) = self.report(1, *app("stamped"), *only("killed-before")).findings
-        self.assertEqual(finding["title"], "app answers a request before it has stored its work")
+        self.assertEqual((finding["shape"], finding["before"]), ("gap", "POST /pages"))
 
-    def test_advice_puts_no_call_into_a_transaction(self):
-        report = self.report(1, *app("invite"), *only("killed-before"))
-        advice = [
-            each["untested_advice"] for each in report.findings if each.get("cause") == "two-transactions"
-        ]
-        self.assertIn("send no message, call or mail inside it", advice[0])
+    def test_three_commits_around_a_call_are_one_gap(self):
+        (finding,) = self.report(1, *app("invite"), *only("killed-before")).findings
+        self.assertEqual((finding["after"], finding["before"]), ("INSERT tickets", "INSERT notes"))
 
-    def test_session_cache_is_no_key_and_no_check(self):
+    def test_session_cache_is_no_check(self):
         (finding,) = self.report(1, *app("with_session"), *only("requests-overlap")).findings
-        self.assertIn("checks with SELECT tokens and acts with INSERT tokens", finding["title"])
+        self.assertIn("between SELECT tokens and INSERT tokens", finding["title"])
 
     def test_job_that_is_lost_before_it_starts(self):
         report = self.report(1, *app("pop_and_store"), *only("request-lost"))
-        at_store = [each for each in report.findings if "HSET" in each["fault"]["command"]]
-        self.assertEqual([each.get("cause") for each in at_store], ["ack-on-fetch"])
+        self.assertIn(("error", "BRPOP jobs"), openings_in(report))
 
-    def test_other_jobs_of_the_table_are_no_second_attempt(self):
+    def test_claims_of_several_jobs_are_one_finding(self):
         report = self.report(1, *app("fan_out"), *only("killed-before", "killed-after", "request-lost"))
-        self.assertEqual(causes_in(report), {"no-takeover"})
+        self.assertEqual(openings_in(report), {("gap", CLAIM)})
 
     def test_job_that_records_its_first_error_as_final(self):
         report = self.report(1, *app("fan_out", "gives_up"), *only("request-lost"))
-        self.assertEqual(causes_in(report), {"no-retry"})
+        self.assertEqual(openings_in(report), {("error", CLAIM)})
 
     def test_failure_is_recorded_after_a_commit_that_has_succeeded(self):
         report = self.report(1, *app("note", "gives_up", "lease"), *only("answer-lost"))
         titles = "\n".join(each["title"] for each in report.findings)
-        self.assertIn("although its COMMIT has succeeded", titles)
+        self.assertRegex(titles, r"jobs can differ .* gets no reply to COMMIT \(notes, jobs\)")
 
-    def test_advice_repeats_no_call(self):
+    def test_advice_for_a_swallowed_error_warns_of_the_call_before_it(self):
         report = self.report(1, *app("page"), *only("request-lost"))
-        (swallowed,) = [each for each in report.findings if each.get("cause") == "swallowed-error"]
-        self.assertIn("retry only that step", swallowed["untested_advice"])
+        (swallowed,) = [each for each in report.findings if "notes" in each["title"]]
+        self.assertIn("What came before must be safe to repeat", swallowed["untested_advice"])
 
     def test_job_reads_before_the_request_has_written(self):
         report = self.report(1, *app("early_job", "polls_often"), *only("requests-overlap"))
-        self.assertEqual(causes_in(report), {"publish-before-commit"})
+        self.assertEqual(openings_in(report), {("race", "INSERT jobs")})
 
     def test_call_that_no_rollback_takes_back(self):
         (finding,) = self.report(1, *app("survey"), *only("killed-before")).findings
-        self.assertEqual((finding["what"], finding["cause"]), ("HALF DONE", "publish-before-commit"))
-        self.assertIn("No rollback takes POST /surveys back", finding["untested_advice"])
-
-    def test_fallback_is_not_told_to_skip_its_work(self):
-        report = self.report(1, *app("survey", "fallback"), *only("answer-lost"))
-        self.assertEqual([each.get("cause") for each in report.findings if each["what"] == "TWICE"], [None])
+        self.assertEqual((finding["what"], finding["after"]), ("HALF DONE", "POST /surveys"))
 
 
 class Outcomes(WithRows):
@@ -158,8 +149,8 @@ class Imports(WithRows):
     def test_finished_job_comes_again_and_records_an_error(self):
         report = self.report_of(1, ["uses_up", "cancellable"], *only("killed-before"))
         of_worker = [each for each in report.findings if each["what"] == "DIFFERENT"]
-        self.assertEqual([each.get("cause") for each in of_worker], ["not-idempotent"])
-        self.assertIn("when a finished job comes again", of_worker[0]["title"])
+        self.assertEqual([each["service"] for each in of_worker], ["worker"])
+        self.assertIn("UPDATE", of_worker[0]["next"])
 
     def test_rate_limit_counts_a_refused_copy(self):
         self.report_of(0, ["limited"], *only("requests-overlap"))

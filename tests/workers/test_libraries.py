@@ -118,12 +118,12 @@ class Libraries(WithExample):
         if line:
             self.assertIn(line, report["findings"][0]["source"][0]["code"])
 
-    def check_without(self, setting, file, fault, advice):
-        """The right form needs the setting that the advice names."""
+    def check_without(self, setting, file, fault, shape):
+        """The right form needs the setting that the manual names for this shape."""
         path = self.folder / file
         path.write_text(path.read_text().replace(setting, ""))
         findings = self.check("right", {"LOST"}, "--only", fault)["findings"]
-        self.assertIn(advice, findings[0]["untested_advice"])
+        self.assertEqual(findings[0]["shape"], shape)
 
     def test_arq(self):
         self.install_python("arq")
@@ -144,7 +144,7 @@ class Libraries(WithExample):
     def test_bullmq_needs_attempts(self):
         self.install("bullmq", "npm ci")
         self.check("right", set(), "--only", "memory-full")
-        self.check_without("attempts: 5, ", "publish.mjs", "memory-full", "attempts")
+        self.check_without("attempts: 5, ", "publish.mjs", "memory-full", "error")
 
     def test_bullmq_6_1_2_goes_deaf(self):
         self.install("bullmq", "npm install --save-exact bullmq@6.1.2")
@@ -153,7 +153,7 @@ class Libraries(WithExample):
     def test_celery(self):
         self.install_python("celery")
         self.check_both_forms("redis.incr(")
-        self.check_without("task_acks_late=True,", "shop.py", "killed-before", "task_acks_late=True")
+        self.check_without("task_acks_late=True,", "shop.py", "killed-before", "gap")
 
     def test_celery_with_kombu_5_3_7_goes_deaf(self):
         for requirements, findings in (("requirements-old.txt", {"DEAF"}), ("requirements.txt", set())):
@@ -201,7 +201,7 @@ class Libraries(WithExample):
     def test_rq(self):
         self.install_python("rq")
         self.check_both_forms("redis.incr(")
-        self.check_without(", retry=rq.Retry(max=5)", "shop.py", "killed-before", "retry=Retry")
+        self.check_without(", retry=rq.Retry(max=5)", "shop.py", "killed-before", "gap")
 
     def test_rq_1_10_0_strands_a_job(self):
         self.install_python("rq", "requirements-old.txt")
@@ -222,7 +222,7 @@ class Libraries(WithExample):
     def test_spring(self):
         self.install("spring", "mvn --quiet package")
         self.check("right", set())
-        self.assertIn("cancelOnError", self.check("wrong", {"DEAF"})["findings"][0]["untested_advice"])
+        self.assertEqual(self.check("wrong", {"DEAF"})["findings"][0]["shape"], "stall")
 
     def test_taskiq(self):
         self.install_python("taskiq")

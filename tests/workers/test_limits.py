@@ -71,7 +71,7 @@ class Workers(WithLimits):
 
     def test_worker_that_stops_reconnecting(self):
         found, limits = self.run_test({"DEAF"}, *OUTAGE, *consumer("stops_reconnecting"))
-        self.assertIn("without a limit on the attempts", found["DEAF"]["untested_advice"])
+        self.assertEqual(found["DEAF"]["shape"], "stall")
         self.expect_limit(limits["an outage of Redis"], 300, "then the worker takes no new work")
 
     def test_age_from_earlier_trials_is_not_blamed_on_a_fault(self):
@@ -80,10 +80,9 @@ class Workers(WithLimits):
         self.assertIn("a longer --horizon", " ".join(self.report["notes"]))
         self.assertIn("only after earlier trials", str(self.report["not_tested"]))
 
-    def test_outage_is_no_cause_for_a_worker_that_never_calls_the_server(self):
+    def test_outage_shows_a_standby_that_goes_deaf_with_age(self):
         found, _ = self.run_test({"DEAF"}, *OUTAGE, *consumer("standby_ages"))
         self.assertIn("the HTTP stub is down", found["DEAF"]["when"])
-        self.assertIsNone(found["DEAF"].get("cause"))
 
     def test_worker_that_never_gives_up(self):
         _, limits = self.run_test(set(), *OUTAGE, *consumer())
@@ -117,7 +116,6 @@ class Applications(WithLimits):
     def test_replica_does_not_hide_a_child_that_has_exited(self):
         options = (*only("idle-break"), "--replicas", "relay=2")
         found, _ = self.run_test({"DEAF"}, *options, *application("leads"))
-        self.assertIn("a child process of relay exits", found["DEAF"]["title"])
         self.assertIn("has exited, and was not replaced", found["DEAF"]["damage"])
         self.run_test(set(), *options, *application("leads", "right"))
 
@@ -130,7 +128,7 @@ class Applications(WithLimits):
     def test_standby_that_never_reconnects(self):
         options = (*only("idle-break"), *DATABASE, "--replicas", "clock=2")
         found, _ = self.run_test({"LOST"}, *options, *service("clock", "limit_service.py", "stands_by"))
-        self.assertEqual(found["LOST"]["title"], "clock does not recover from a broken connection")
+        self.assertIn("lost if the idle connections of one replica break", found["LOST"]["title"])
         self.run_test(set(), *options, *service("clock", "limit_service.py", "stands_by", "right"))
 
     def test_our_own_pause_is_no_delay(self):

@@ -132,7 +132,7 @@ class Essentials(WithRows):
 class Rows(WithRows):
     def test_whole_pass_is_short(self):
         output = self.command(0, "test", *consumer("stream", "charge"))
-        self.assertLessEqual(len(output.splitlines()), 18, output)
+        self.assertLessEqual(len(output.splitlines()), 22, output)
         self.assertEqual(re.findall(rf"(?m)^({'|'.join(PROMISES)})  ", output), PROMISES)
 
     def test_answer_allows_a_repeat(self):
@@ -291,9 +291,7 @@ class Caches(WithRows):
     def test_second_request_changes_other_data(self):
         flow = ("--flow", f"{CACHE_OLD_PAGE} && {SAVE}new", *only("request-lost"))
         [finding] = self.report(1, *web("pages", "wrong"), *flow).findings
-        self.assertEqual(
-            (finding["cause"], finding["operation"]), ("two-transactions", "POST /save/{id} (2)")
-        )
+        self.assertEqual((finding["shape"], finding["operation"]), ("error", "POST /save/{id} (2)"))
         self.assert_row(self.report(0, *web("pages"), *flow), "none lost", "held", "cache:")
 
     def test_request_that_is_left_out_is_listed(self):

@@ -70,7 +70,7 @@ class Reports(WithApplication):
             return (*options, "--service", f"queue: {app} steady_queue", *only("second-replica"))
 
         found = self.finds({"TWICE"}, *project("0.2.0"))["TWICE"]
-        self.assertEqual(found["cause"], "schedule-in-each-replica")
+        self.assertIn("if more than one replica of queue runs", found["title"])
         self.gives(0, [], "--case", found["case"], *project("0.2.1")[-4:-2])
 
     def test_dbos_546(self):
@@ -78,7 +78,7 @@ class Reports(WithApplication):
             app = line(python("dbos_app.py", f"dbos=={version}"))
             return (*with_database("true", ORDER, web=app), *only("backlog"), "--horizon", "5m")
 
-        self.assertEqual(self.finds({"STUCK"}, *project("2.7.0"))["STUCK"]["cause"], "lost-in-batch")
+        self.assertEqual(self.finds({"STUCK"}, *project("2.7.0"))["STUCK"]["fault"]["kind"], "backlog")
         self.gives(0, ["work is lost after a deadlock error"], *project("2.8.0"))
 
     def test_ghost_members_240(self):
@@ -90,6 +90,6 @@ class Reports(WithApplication):
         options += ["--request", f"{send}/active/2"]
         self.gives(0, ["the requests in another order (use --webhooks"], *options, *only("answer-lost"))
         found = self.finds({"DIFFERENT"}, *options, "--webhooks")["DIFFERENT"]
-        self.assertEqual((found["fault"]["kind"], found["cause"]), ("swapped", "older-event-wins"))
+        self.assertEqual(found["fault"]["kind"], "swapped")
         with fixed():
             self.finds(set(), *options, "--webhooks")

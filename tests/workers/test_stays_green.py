@@ -44,7 +44,7 @@ class AcceptedFindings(WithAcceptFile):
         self.review_with_input(0, "y\n" * 5)
         written = (self.folder / "redeliver-accept.txt").read_text()
         self.assertTrue(written.startswith("version 13\n# Our notes.\n"), written)
-        self.assertIn("damage  missing in mail\n", written)
+        self.assertRegex(written, 'window .* LOST .*"mail"')
         for _ in range(5):
             self.gives(0, ["no new violation"], *web("newsletter"), *self.FLOW)
         self.gives(1, ["missing in Redis letters:"], *web("newsletter", "place"), *self.FLOW)
@@ -119,7 +119,7 @@ class Timers(WithAcceptFile):
         options = ("--request", "redis-cli -u $REDIS_URL rpush jobs '{key} 0'", *only("failed"))
         self.gives(0, [], *web("requeuing", "600"), *options)
         for_ever = web("requeuing", "1e9")
-        self.gives(1, ["STUCK the job is still taken again and again"], *for_ever, *options)
+        self.gives(1, ["STUCK A (stall)", "the job is still taken again and again"], *for_ever, *options)
         self.review_with_input(0, "y\n")
         self.gives(0, [], *for_ever, *options)
 

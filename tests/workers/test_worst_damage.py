@@ -1,4 +1,4 @@
-"""A finding leads with the worst damage, and has only a cause that explains it. verdicts.sh runs this."""
+"""A finding leads with the worst damage, and shows the window that does it. verdicts.sh runs this."""
 
 import json
 import re
@@ -36,14 +36,14 @@ def subscriptions(*habits):
     return (*app("plans", *habits), *new_database(PLANS), *REQUEST, *only("request-lost"))
 
 
-def causes_in(report):
-    return [(each["what"], each.get("cause")) for each in report.findings]
+def shapes_in(report):
+    return [(each["what"], each.get("shape")) for each in report.findings]
 
 
 def headings_in(output):
     """The label and the title of each bug, each on one line."""
-    headings = re.findall(r"(?m)^[A-Z]{4}[A-Z ]{6} \S.*(?:\n {11}\S.*)*", output)
-    return [" ".join(each.split()) for each in headings]
+    headings = re.findall(r"(?m)^([A-Z]{4}[A-Z ]{6}) [A-Z][^:]*: (.*(?:\n {11}(?!\S+:\d+ )\S.*)*)", output)
+    return [" ".join(f"{label} {title}".split()) for label, title in headings]
 
 
 class WithFindings(WithRows):
@@ -60,12 +60,11 @@ class Essentials(WithFindings):
     def test_lost_order_comes_before_an_optional_call(self):
         report = self.report(1, *app("optional_call"), *REQUEST, *only("request-lost"))
         lost, *others = report.findings
-        self.assertEqual((lost["what"], lost["cause"]), ("LOST", "swallowed-error"))
-        self.assertIn("after an error at POST /orders", lost["title"])
+        self.assertEqual((lost["what"], lost["shape"]), ("LOST", "error"))
+        self.assertRegex(lost["title"], "^POST /orders can be lost if app gets an error at .*POST /orders")
         self.assertEqual(lost["fault"]["command"], "POST /orders")
-        self.assertNotIn("HEAD", lost["untested_advice"])
         self.assertEqual([each["what"] for each in others], ["DIFFERENT"])
-        self.assertEqual([each.split()[0] for each in headings_in(self.printed())], ["LOST", "DIFFERENT"])
+        self.assertEqual(headings_in(self.printed())[0].split()[0], "LOST")
 
     def test_failed_request_that_has_sent_its_mail_twice(self):
         report = self.report(1, *app("welcome"), *REQUEST, *only("answer-lost"))
@@ -81,16 +80,14 @@ class Essentials(WithFindings):
         self.gives(64, ['a value with a space needs quotes, as in name="Ann Lee"'], *message, *worker())
 
 
-class Causes(WithFindings):
+class Windows(WithFindings):
     def test_position_that_is_stored_before_the_mails(self):
         options = (*new_database(LETTERS), *REQUEST, *only("killed-before", "answer-lost"))
         report = self.report(1, *app("newsletter"), *options)
         lost = report.findings[0]
-        self.assertEqual((lost["what"], lost["cause"]), ("LOST", "marked-before-publish"))
-        self.assertEqual([kind for kind, _ in causes_in(report)].count("LOST"), 1)
+        self.assertEqual((lost["what"], lost["after"]), ("LOST", "UPDATE letters (position)"))
+        self.assertEqual([kind for kind, _ in shapes_in(report)].count("LOST"), 1)
         output = self.printed()
-        self.assertNotIn("not idempotent", output)
-        self.assertIn("UPDATE letters (position)", " ".join(output.split()))
         self.assertRegex(output, r"missing in mail: to=(ann|bob)@shop\.test")
 
         promise = self.promise_on_page(lost)
@@ -102,13 +99,13 @@ class Causes(WithFindings):
         publish = "redis-cli -u $REDIS_URL XADD orders '*' user {key} version "
         requests = ("--request", publish + "1", "--request", publish + "2")
         [finding] = self.report(1, *app("stream"), *requests, "--first").findings
-        self.assertEqual(finding["title"], "app lets an older event overwrite a newer one")
-        self.assertIn("version", finding["untested_advice"])
+        self.assertIn("can differ from the baseline", finding["title"])
+        self.assertNotIn("repeat", finding["untested_advice"])
 
     def test_replica_that_works_as_soon_as_it_starts(self):
         options = (*new_database(OUTBOX), *INTO_OUTBOX, *only("second-replica"))
         report = self.report(1, *app("relay"), *options)
-        self.assertEqual(causes_in(report), [("TWICE", "check-then-act")])
+        self.assertEqual(shapes_in(report), [("TWICE", "race")])
         why = self.promise_on_page(report.findings[0])["why"]
         self.assertRegex("\n".join(line["text"] for line in why), r"app-2.*INSERT notices")
 
@@ -124,8 +121,8 @@ class Causes(WithFindings):
     def test_stream_gets_no_advice_for_other_brokers(self):
         options = (*ONE, *ALONE, *only("request-lost"), "--patience", "60")
         report = self.report(1, *options, *worker("never_claims"))
-        self.assertEqual(causes_in(report), [("STUCK", "no-takeover")])
-        self.assertRegex(report.findings[0]["untested_advice"], "XAUTOCLAIM")
+        self.assertEqual(shapes_in(report), [("STUCK", "stall")])
+        self.assertIn("no attempt follows", report.findings[0]["next"])
         self.assertNotRegex(json.dumps(report.findings), "(?i)reject|requeue|kafka")
 
 
@@ -134,16 +131,16 @@ class SwallowedErrors(WithFindings):
         return headings_in(self.gives(1, [], *app("swallows", habit), *REQUEST, *only("request-lost")))
 
     def test_two_handlers_are_two_findings(self):
-        title = "LOST app goes on after an error at POST /{}, as if it had succeeded".format
+        title = "LOST POST /{0} can be lost if app gets an error at POST /{0}".format
         self.assertCountEqual(self.headings_for("two_handlers"), [title("invoices"), title("parcels")])
 
     def test_one_handler_is_one_finding(self):
         [heading] = self.headings_for("one_handler")
-        self.assertIn("LOST app goes on after an error", heading)
+        self.assertIn("can be lost if app gets an error", heading)
 
     def test_one_source_line_is_one_finding(self):
         [heading] = self.headings_for("one_line")
-        self.assertIn("LOST app goes on after an error", heading)
+        self.assertIn("can be lost if app gets an error", heading)
 
 
 class Statements(WithFindings):
@@ -202,17 +199,19 @@ class Celery(WithFindings):
         command += f" --beat --schedule {self.folder}/beat" if has_beat else ""
         options = (*only("killed-before"), "--jobs", "1", "--horizon", "4m")
         report = self.report(1, *sender, "--service", command, *options)
-        self.assertEqual(set(causes_in(report)), {("LOST", "ack-before-work"), ("LOST", "ack-on-fetch")})
-        self.assertIn("task_acks_late", json.dumps(report.findings))
+        self.assertEqual(
+            {each["after"].removeprefix("the last ") for each in report.findings if each["what"] == "LOST"},
+            {"BRPOP celery", "EXEC (ZREM HDEL)"},
+        )
         self.assertNotRegex(json.dumps(report.findings), "(?i)kafka")
 
     def test_without_a_periodic_task(self):
         self.expect_early_acknowledgement(self.web, has_beat=False)
 
-    def test_periodic_task_changes_no_cause(self):
+    def test_periodic_task_changes_no_window(self):
         self.expect_early_acknowledgement(self.web, has_beat=True)
 
-    def test_periodic_task_changes_no_cause_if_the_request_command_sends_the_job(self):
+    def test_periodic_task_changes_no_window_if_the_request_command_sends_the_job(self):
         self.expect_early_acknowledgement(("--request", f"{self.tasks} order {{key}}"), has_beat=True)
 
 
@@ -222,6 +221,6 @@ class Kafka(WithFindings):
         report = self.report(1, "--jobs", "1", "--first", *consumer)
         [finding] = report.findings
         self.assertEqual(finding["what"], "DEAF")
-        self.assertIn("after Kafka has refused its OffsetCommit", finding["title"])
+        self.assertIn("OffsetCommit orders (gets refused", finding["next"])
         self.assertNotRegex(finding["title"] + finding["untested_advice"], "broken connection|keepalive")
         self.assertLess(len(report.document["tried"]), 60)

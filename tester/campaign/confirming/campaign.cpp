@@ -9,9 +9,9 @@
 #include <fmt/format.h>
 
 #include "sim/choices.h"
+#include "sim/ensure.h"
 #include "tester/campaign/confirming/failing_message.h"
 #include "tester/campaign/confirming/keyless_retries.h"
-#include "tester/causes/damage.h"
 #include "tester/effects/shown_order.h"
 #include "tester/endings/questions.h"
 #include "tester/messages/request_history.h"
@@ -60,6 +60,10 @@ bool Campaign::make_plan(const std::function<void(Record& first)>& inspect) {
         return others.emplace_back(trial, run_(trial)).second;
     };
     result_.baseline = find_injection_points(run_and_keep, result_.calm);
+    const auto single = std::ranges::find_last_if(others, &TrialPlan::is_single,
+                                                  &std::pair<TrialPlan, Record>::first);
+    result_.tables = {effect_table_of(result_.calm, single.empty() ? nullptr : &single[0].second,
+                                      result_.baseline.points, plan_.expected)};
     for (const auto& [trial, record] : others)
         if (trial.idle_for.count() == 0 && check_without_faults(trial, record)) return false;
     if (plan_.claims_too_early())
@@ -117,27 +121,27 @@ void Campaign::search(const std::function<void(Record& first)>& inspect) {
         try_each(order_.search, result_.tried, singles_.size());
         is_searching_ = false;
         if (effects_ && !plan_.confirms_at_once && !has_postponed_ && !has_enough())
-            confirm_causes();
+            confirm_windows();
     });
     if (stop_) conclude();
 }
 
 void Campaign::confirm_postponed() {
     if (has_ended_ || !std::exchange(has_postponed_, false)) return;
-    unless_stopped([&] { confirm_causes(); });
+    unless_stopped([&] { confirm_windows(); });
     if (stop_) conclude();
 }
 
-void Campaign::confirm_causes() {
-    const std::vector<Cause> causes = causes_of(result_.tried, plan_.known);
-    queue_repeats(causes);
-    for (const Cause& cause : causes)
-        if (const std::optional<TrialPlan> plan =
-                findings_.next_repeat(cause.trials, cause.promise)) {
-            Finding finding = {.breach = {cause.promise}, .plan = *plan, .record = {}};
-            finding.plan.confirms = false;
-            findings_.repeat(finding, 1);
-        }
+void Campaign::confirm_windows() {
+    const std::vector<WindowGroup> groups = window_groups(result_.tried);
+    queue_repeats(groups);
+    for (const WindowGroup& group : groups)
+        for (const Promise promise : group.promises())
+            if (const auto plan = findings_.next_repeat(group.trials(promise), promise)) {
+                Finding finding = {.breach = {promise}, .plan = *plan, .record = {}};
+                finding.plan.confirms = false;
+                findings_.repeat(finding, 1);
+            }
     plan_.on_queued({});
 }
 
@@ -281,8 +285,10 @@ void Campaign::cover_same_kills(const Record& record) {
         if (!is_same_kill(kill, run.fault, record)) return false;
         Tried covered = outcome_of({.fault = kill}, record);
         covered.is_covered = true;
-        if (covered.outcome == run.outcome) result_.tried.push_back(covered);
-        return covered.outcome == run.outcome;
+        if (covered.outcome != run.outcome) return false;
+        result_.tried.push_back(covered);
+        add_trial(result_.tables.front(), {.fault = kill}, record, false);
+        return true;
     });
 }
 
@@ -294,9 +300,13 @@ void Campaign::cover_failure(const Record& record) {
         !record.application.value().has_failed_without_effect)
         return;
     const PlannedFault alone = {run.fault.at, run.fault.injected(), run.fault.batch_names};
-    if (std::erase(deferred_, alone) > 0)
-        result_.tried.push_back(
-            {.fault = alone, .is_covered = true, .has_failed_request = true, .moment = run.moment});
+    if (std::erase(deferred_, alone) == 0) return;
+    result_.tried.push_back({.fault = alone,
+                             .is_covered = true,
+                             .has_failed_request = true,
+                             .site = run.site,
+                             .operation = run.operation});
+    add_trial(result_.tables.front(), {.fault = alone}, record, false);
 }
 
 void Campaign::try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried,
@@ -316,59 +326,54 @@ void Campaign::try_each(const std::vector<TrialPlan>& trials, std::vector<Tried>
 }
 
 void Campaign::confirm_all() {
-    std::vector<Tried> combined = result_.pairs.tried;
-    combined.insert(combined.end(), result_.random.tried.begin(), result_.random.tried.end());
-    const std::vector<Cause> causes = causes_of(result_.tried, plan_.known);
-    if (effects_) unless_stopped([&] { queue_repeats(causes); });
-    for (const auto& [key, slot] : slots_) {
-        const Group group = std::get<Group>(key);
-        Finding& finding = result_.findings[slot.index];
-        if (group == Group::singles)
-            split_by_cause(slot.index, causes);
-        else if (group != Group::no_fault && !(is_out_of_time_ && finding.is_confirmed()))
-            unless_stopped([&] {
-                findings_.simplify(group == Group::starts ? result_.starts.tried : combined,
-                                   finding, plan_.tries_of_a_finding);
-            });
-    }
-}
-
-void Campaign::queue_repeats(const std::vector<Cause>& causes) {
-    std::vector<TrialPlan> repeats;
-    for (const Cause& cause : causes)
-        if (const auto plan = findings_.next_repeat(cause.trials, cause.promise);
-            plan && std::ranges::count(repeats, *plan) == 0)
-            repeats.push_back(*plan);
-    if (!plan_.confirms_at_once) plan_.on_queued(repeats);
-}
-
-void Campaign::split_by_cause(std::size_t index, const std::vector<Cause>& causes) {
-    // The promise is known to break, so a further cause needs fewer repeats.
+    // The promise is known to break, so a further window needs fewer repeats.
     constexpr std::uint32_t further_tries = 2;
-    const Finding first = result_.findings[index];
-    const Promise promise = first.breach.promise;
-    for (const Cause& cause : causes) {
-        if (cause.promise != promise || cause.theme != theme_of(first.plan, promise)) continue;
-        const bool is_first = cause.has(first.plan);
-        const auto example = std::ranges::find_if(result_.examples, [&](const Finding& each) {
-            return each.breach.promise == promise && cause.has(each.plan);
-        });
-        // Without a record it could not be shown, so its trials stay with the first finding.
-        if (!is_first && example == result_.examples.end()) continue;
-        if (!is_first) {
-            const auto extent = static_cast<std::uint32_t>(cause.trials.size());
-            result_.findings[index].extent -= std::min(extent, result_.findings[index].extent - 1);
-            result_.findings.emplace_back(*example).extent = extent;
-        }
-        Finding& finding = is_first ? result_.findings[index] : result_.findings.back();
+    const std::vector<WindowGroup> groups = window_groups(every_trial(result_));
+    if (effects_) unless_stopped([&] { queue_repeats(groups); });
+    make_findings(groups);
+    std::set<std::pair<Window::Lane::Origin, Promise>> seen;
+    for (Finding& finding : result_.findings) {
+        const auto group = std::ranges::find(groups, finding.window_id, &WindowGroup::id);
+        if (group == groups.end()) continue;
+        const Promise promise = finding.breach.promise;
+        const std::vector<Tried> trials = group->trials(promise);
+        const bool is_first = seen.emplace(group->windows.front().lane.origin, promise).second;
         // A simpler trial is not worth another start if time is short.
-        if (findings_.recall(cause.trials, finding) && plan_.confirms_at_once) continue;
+        if (findings_.recall(trials, finding) && plan_.confirms_at_once) continue;
         if (!is_out_of_time_ || ((is_first || effects_) && !finding.is_confirmed()))
             unless_stopped([&] {
-                findings_.simplify(cause.trials, finding,
+                findings_.simplify(trials, finding,
                                    is_first ? plan_.tries_of_a_finding : further_tries);
             });
     }
+}
+
+void Campaign::make_findings(const std::vector<WindowGroup>& groups) {
+    std::vector<Finding> known = result_.findings;
+    std::ranges::stable_partition(known, &Finding::is_confirmed);
+    for (auto& [sort, sample] : std::exchange(samples_, {})) known.push_back(std::move(sample));
+    std::erase_if(result_.findings,
+                  [](const Finding& each) { return each.plan.fault.has_value(); });
+    for (const WindowGroup& group : groups)
+        for (const Promise promise : group.promises()) {
+            const auto sample = std::ranges::find_if(known, [&](const Finding& each) {
+                return each.breach.promise == promise && group.has(promise, each.plan);
+            });
+            sim::ensure(sample != known.end(), "every window has a sample");
+            Finding& finding = result_.findings.emplace_back(*sample);
+            finding.extent = static_cast<std::uint32_t>(group.trials(promise).size());
+            finding.window_id = group.id;
+        }
+}
+
+void Campaign::queue_repeats(const std::vector<WindowGroup>& groups) {
+    std::vector<TrialPlan> repeats;
+    for (const WindowGroup& group : groups)
+        for (const Promise promise : group.promises())
+            if (const auto plan = findings_.next_repeat(group.trials(promise), promise);
+                plan && std::ranges::count(repeats, *plan) == 0)
+                repeats.push_back(*plan);
+    if (!plan_.confirms_at_once) plan_.on_queued(repeats);
 }
 
 bool Campaign::has_enough() const {
@@ -455,12 +460,25 @@ bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::s
     if (outcome == Outcome::broken && group == Group::singles)
         guilty_.emplace(trial.fault->fault, trial.fault->at.name());
     std::set<Promise> broken;
-    for (const Breach& breach : tried.back().breaches)
-        if (!plan_.known.has(breach, trial) && broken.insert(breach.promise).second) {
-            add_finding(group, trial, breach, record);
-            // Random trials are in no table.
-            if (&tried != &result_.random.tried) add_example(trial, breach, record);
-        }
+    for (const Breach& breach : tried.back().breaches) {
+        if (breach.new_damage.empty()) continue;
+        const PlannedFault last = faults_of(trial).back();
+        const Sort sort = {group,
+                           last.fault,
+                           last.injected(),
+                           breach.site.course ? breach.site.course->key : breach.operation,
+                           breach.site.position,
+                           breach.promise,
+                           breach.new_damage};
+        if (!samples_.contains(sort))
+            samples_.emplace(sort, Finding{.breach = breach, .plan = trial, .record = record});
+        if (!broken.insert(breach.promise).second) continue;
+        add_finding(group, trial, breach, record);
+        // Random trials are in no table.
+        if (&tried != &result_.random.tried) add_example(trial, breach, record);
+    }
+    if (tried.back().has_verdict())
+        add_trial(result_.tables.front(), trial, record, !tried.back().breaches.empty());
     confirm_early(group, trial, record, broken);
     if (!deferred_.empty())
         trial.has(Fault::request_retried) ? cover_failure(record) : cover_same_kills(record);
@@ -469,7 +487,7 @@ bool Campaign::try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::s
 }
 
 /// Confirming now means that a campaign that is cut short still has a result. In an application
-/// that costs a start, so after the first finding it waits for the simplest trial of each cause.
+/// that costs a start, so after the first finding it waits for the simplest trial of each window.
 void Campaign::confirm_early(Group group, const TrialPlan& trial, const Record& record,
                              const std::set<Promise>& broken) {
     if (broken.empty()) return;
@@ -493,11 +511,14 @@ void Campaign::confirm_early(Group group, const TrialPlan& trial, const Record& 
     const auto is_repeated = [&](const Tried& each) {
         return findings_.has_repeated(plan_of(each));
     };
-    for (const Cause& cause : causes_of(result_.tried, plan_.known)) {
-        if (!cause.has(trial) || std::ranges::any_of(cause.trials, is_repeated)) continue;
-        Finding finding = {.breach = {cause.promise}, .plan = trial, .record = record};
-        findings_.repeat(finding, 1);
-    }
+    for (const WindowGroup& windows : window_groups(result_.tried))
+        for (const Promise promise : broken) {
+            if (!windows.has(promise, trial) ||
+                std::ranges::any_of(windows.trials(promise), is_repeated))
+                continue;
+            Finding finding = {.breach = {promise}, .plan = trial, .record = record};
+            findings_.repeat(finding, 1);
+        }
 }
 
 void Campaign::add_finding(Group group, const TrialPlan& trial, const Breach& breach,
@@ -516,21 +537,11 @@ void Campaign::add_example(const TrialPlan& trial, const Breach& breach, const R
     const auto is_same = [&](const Finding& each) {
         return each.breach.promise == breach.promise && cell_of(each.plan) == cell_of(trial);
     };
-    Finding example = {.breach = breach,
-                       .plan = trial,
-                       .record = record,
-                       .diagnosis = diagnose({breach, trial, record, result_.calm}),
-                       .labels = labels_of({breach, trial, record, result_.calm})};
-    const auto has_same_cause = [&](const Finding& each) {
-        return each.breach.promise == breach.promise && each.diagnosis &&
-               each.diagnosis->id == example.diagnosis.value().id;
-    };
-    // A cause without an example could not get a finding of its own.
-    const bool is_new_cause =
-        example.diagnosis && std::ranges::none_of(result_.examples, has_same_cause);
-    const bool is_new_cell =
-        result_.examples.size() < most_examples && std::ranges::none_of(result_.examples, is_same);
-    if (is_new_cause || is_new_cell) result_.examples.push_back(std::move(example));
+    if (result_.examples.size() < most_examples && std::ranges::none_of(result_.examples, is_same))
+        result_.examples.push_back({.breach = breach,
+                                    .plan = trial,
+                                    .record = record,
+                                    .labels = labels_of(result_.calm, record)});
 }
 
 void Campaign::note_delays(const TrialPlan& trial, const Record& record) {
@@ -546,7 +557,9 @@ void Campaign::note_delays(const TrialPlan& trial, const Record& record) {
 Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
     Tried tried{.fault = *trial.fault,
                 .then = trial.then,
-                .moment = moment_of(*trial.fault, result_.baseline.points),
+                .was_retried = has_retry(record),
+                .site = site_in(result_.tables.front(), trial, record),
+                .server = server_of(faults_of(trial).back().at, record),
                 .limit = limit_of(record, plan_.expected),
                 .operation = record.application ? record.application->operation : ""};
     if (record.only_measures() && judge(record, plan_.expected).empty()) return tried;
@@ -556,7 +569,7 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
     } else if (!record.was_struck) {
         tried.outcome = Outcome::not_reached;
     } else {
-        tried.breaches = judge(record, plan_.expected);
+        tried.breaches = findings_.located(trial, record);
         tried.assumptions = assumptions_in(record);
         if (record.application) {
             tried.tolerated = record.application->tolerated;
@@ -581,7 +594,6 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
         if (!tried.breaches.empty())
             tried.outcome =
                 std::ranges::all_of(tried.breaches, is_known) ? Outcome::known : Outcome::broken;
-        add_causes(record, tried);
         if (tried.outcome == Outcome::known && record.is_cut_short && !record.application) {
             tried.outcome = Outcome::undecided;
             tried.why = "an accepted message came again and again, which ended the trial early";
@@ -594,18 +606,6 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
     if (plan_.may_retry_without_key && trial.has(Fault::request_retried))
         ask_about_retry(record, plan_.known.answers(), tried);
     return tried;
-}
-
-void Campaign::add_causes(const Record& record, Tried& tried) const {
-    const TrialPlan trial = plan_of(tried);
-    std::set<Promise> seen;
-    for (const Breach& breach : tried.breaches) {
-        if (plan_.known.has(breach, trial) || !seen.insert(breach.promise).second) continue;
-        const Violation violation = {breach, trial, record, result_.calm};
-        if (const auto diagnosis = diagnose(violation))
-            tried.causes.emplace(info_of(breach.promise).breach, diagnosis->id);
-        if (tried.loss.empty()) tried.loss = loss_in(violation);
-    }
 }
 
 void Campaign::narrow(Sequel& sequel) const {

@@ -4,86 +4,23 @@
 #include <functional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "tester/campaign/planning/baseline.h"
 #include "tester/campaign/planning/shards.h"
-#include "tester/causes/diagnosis.h"
 #include "tester/checks/checks.h"
 #include "tester/checks/known.h"
 #include "tester/checks/limits.h"
+#include "tester/findings/effect_table.h"
+#include "tester/findings/step_labels.h"
+#include "tester/findings/window_groups.h"
 #include "tester/history/plan.h"
 #include "tester/history/record.h"
 #include "tester/sources/source_lines.h"
 
 namespace redeliver::tester {
-
-/// What a run has shown about one of the four promises. Of several states, the last one counts.
-struct PromiseRow {
-    enum class Subject : std::uint8_t { none_lost, none_twice, poison, order };
-    enum class State : std::uint8_t {
-        not_tested,
-        held,
-        /// The trials showed what happens, and nobody has asked for it.
-        not_required,
-        /// It broke, and a named rule or the user excuses that.
-        allowed,
-        /// It depends on an open question, or on a violation that fits no single promise.
-        undecided,
-        broke
-    };
-    Subject subject = Subject::none_lost;
-    State state = State::not_tested;
-    /// How many trials have that state. It is 0 where a number would say nothing.
-    std::size_t trials = 0;
-    /// Where a violation would have been noticed.
-    std::set<std::string> places = {};
-    /// What has happened, or how to test it.
-    std::set<std::string> reasons = {};
-};
-
-/// The outcome of one trial with faults.
-struct Tried {
-    enum class Outcome : std::uint8_t {
-        as_promised,
-        broken,
-        known,        ///< broken in a way that --accept allows
-        not_reached,  ///< a planned fault never fired
-        undecided,
-        question  ///< right only if the user confirms an assumption
-    };
-    PlannedFault fault;
-    Outcome outcome = Outcome::as_promised;
-    std::vector<Breach> breaches = {};
-    std::string why = {};  ///< Why it is undecided.
-    /// Further faults in the same trial.
-    std::vector<PlannedFault> then = {};
-    /// See `Comparison::tolerated`.
-    std::set<std::string> tolerated = {};
-    /// It was not run, because another trial must end in the same way.
-    bool is_covered = false;
-    bool has_failed_request = false;
-    /// How many steps of its service lie before the fault. Nothing if it is at no step of theirs.
-    std::optional<std::uint32_t> moment = {};
-    std::set<Excuse> excused = {};
-    std::set<Assumption> assumptions = {};
-    /// The recognised causes, by the word for the violation: `LOST`.
-    std::map<std::string, CauseId> causes = {};
-    std::optional<Limit> limit = {};
-    /// What became of a message that failed at every attempt.
-    std::optional<PromiseRow> failing_message = {};
-    /// Nothing unless its effects show an order that nobody requires.
-    std::optional<bool> is_overtaken = {};
-    /// See `Record::has_one_group`.
-    bool has_one_group = false;
-    /// See `loss_in`.
-    std::string loss = {};
-    /// See `ApplicationResult::operation`.
-    std::string operation = {};
-
-    std::optional<CauseId> cause_of(Promise promise) const;
-};
 
 /// Trials that need an option: with several faults, or with faults at start-up.
 struct Further {
@@ -94,33 +31,17 @@ struct Further {
     std::vector<Tried> tried = {};
 };
 
-/// A bug that needs a retry or a race is seldom the one that a crash shows, so each theme has its
-/// own finding for a promise.
+/// A bug that needs a retry or a race is seldom the one that a crash shows, so the first violation
+/// of each theme is confirmed early.
 enum class Theme : std::uint8_t { faults, retries, races };
 Theme theme_of(const TrialPlan& trial, Promise promise);
 
-/// Where a cause lies: after a change and before a later step, or else at one step. Any may be
-/// missing.
-struct Window {
-    std::optional<Step> after = {};
-    std::optional<Step> before = {};
-    std::optional<Step> at = {};
-    /// `after` is a statement whose transaction has been committed.
-    bool is_committed = false;
-    /// `before` settles the message.
-    bool settles = false;
-    /// Every fault of the cause lies between the two.
-    bool holds_all = false;
-
-    std::vector<Step> steps() const;
-};
-
-/// One cause of a broken promise, with the simplest trial that shows it.
+/// A broken promise in one group of windows, with the simplest trial that shows it.
 struct Finding {
     Breach breach;
     /// It may have no fault.
     TrialPlan plan;
-    /// How many trials have this cause.
+    /// How many trials break the promise there.
     std::uint32_t extent = 0;
     /// How often the trial was repeated with fresh processes, and how often it broke again.
     std::uint32_t tries = 0;
@@ -129,11 +50,13 @@ struct Finding {
     Record record;
     /// Other messages that the same fault harmed in the same way.
     std::vector<std::uint32_t> others = {};
-    Window window = {};
-    std::optional<Diagnosis> diagnosis = {};
-    /// The single faults of the other trials with this cause.
-    std::vector<PlannedFault> other_faults = {};
-    /// Those of the cause, of the window and of the wrong values, in the baseline's order.
+    /// See `WindowGroup`. The first window breaks this promise. Both are empty without a fault.
+    std::string window_id = {};
+    std::vector<Window> windows = {};
+    /// See aftermath.h.
+    std::string next_attempt = {};
+    std::vector<std::string> observations = {};
+    /// The bounds of the first window, and the step that fails in it, in their order.
     std::vector<Step> shown_steps = {};
     /// For those steps, as far as they are sure.
     std::map<Step, SourceLine> sources = {};
@@ -145,6 +68,14 @@ struct Finding {
 
     /// Whether a job library sends all shown steps by itself.
     bool is_in_library() const;
+    /// That of the first window. Null if there is none.
+    const Course* course() const {
+        return windows.empty() ? nullptr : windows.front().course.get();
+    }
+    /// What this promise's violations leave in the first window.
+    Damage damage() const;
+    /// Findings are listed in this order: confirmed ones first, and then by what is damaged.
+    std::tuple<bool, Harm::Rank, int> rank() const;
 
     std::chrono::milliseconds delay() const { return record.delays.at(breach.message); }
     bool is_confirmed() const { return hits > 0; }
@@ -182,7 +113,7 @@ struct CampaignPlan {
     /// An application gets the sample of `EffectPlan`, except for these kinds.
     bool is_sample = false;
     std::vector<Fault> faults_at_all_steps = {};
-    /// The run may end at any time, so each cause in an application is confirmed as soon as it
+    /// The run may end at any time, so each window in an application is confirmed as soon as it
     /// shows.
     bool confirms_at_once = false;
     /// The request has no key. It is retried if it changes rows that existed before it, and any
@@ -220,6 +151,8 @@ struct CampaignResult {
     /// The first trial without faults.
     Record calm;
     Baseline baseline;
+    /// A campaign has one, and the result of several operations has those of all.
+    std::vector<EffectTable> tables = std::vector<EffectTable>(1);
     /// Every violation in a trial without faults, also those that --accept allows.
     std::set<Breach> without_faults;
     /// Names of steps in trials with faults.
@@ -245,7 +178,7 @@ struct CampaignResult {
     Further random;
     std::vector<Finding> findings;
     /// For each cell of the tables of faults, the first trial that broke each promise there. They
-    /// are not repeated. There are at most `most_examples`, and one for each further cause.
+    /// are not repeated. There are at most `most_examples`.
     std::vector<Finding> examples;
     /// The trial with faults in which a message took longest to take effect, and that message.
     std::optional<Finding> slowest;
@@ -287,9 +220,14 @@ std::vector<Limit> limits_in(const CampaignResult& result);
 std::vector<std::string> tolerance_notes(const CampaignResult& result);
 /// For each rule, what it has excused and in how many trials.
 std::map<std::string, std::map<std::string, std::size_t>> excuses_of(const CampaignResult& result);
-/// Gives the findings their causes, their windows and the steps to show.
-void explain_findings(CampaignResult& result, const KnownBreaches& known);
-/// Gives the findings their source lines, and puts those in the user's own code first.
+/// Gives each finding its windows, what its trial shows and the steps to show, and sorts them.
+void explain_findings(CampaignResult& result);
+/// The part of that which needs no record of a trial.
+void add_windows(const std::vector<WindowGroup>& groups, const EffectTable& table,
+                 Finding& finding);
+/// The trials whose stacks give those lines. An application has logged those of its first baseline.
+std::vector<TrialPlan> trials_for_sources(const CampaignResult& result, bool is_application);
+/// Gives the table and the findings their source lines.
 void add_sources(const Sources& sources, CampaignResult& result);
 
 /// Whether the campaign has found what --first asks for.

@@ -7,7 +7,6 @@
 #include <tuple>
 
 #include "tester/campaign/confirming/findings.h"
-#include "tester/campaign/confirming/trial_groups.h"
 #include "tester/campaign/planning/plans.h"
 #include "tester/campaign/planning/trial_order.h"
 
@@ -18,9 +17,12 @@ namespace redeliver::tester {
 class Campaign {
 public:
     Campaign(RunTrial run, CampaignPlan plan, CampaignResult& result)
-        : run_(std::move(run)), plan_(std::move(plan)), result_(result), findings_(run_, plan_) {}
+        : run_(std::move(run)),
+          plan_(std::move(plan)),
+          result_(result),
+          findings_(run_, plan_, result_) {}
 
-    /// Runs the trials without faults and the search, and confirms each cause that it has found,
+    /// Runs the trials without faults and the search, and confirms each window that it has found,
     /// unless the plan postpones that.
     void search(const std::function<void(Record& first)>& inspect);
     /// Makes up for the confirmations that the search has postponed. `prove` begins with this too.
@@ -33,7 +35,7 @@ public:
     void give_up();
 
 private:
-    /// Each group of trials has its own finding for a promise.
+    /// Until the campaign ends, each group of trials has one finding for a promise.
     enum class Group : std::uint8_t { no_fault, singles, starts, combined };
     struct Slot {
         /// Its place in the result's findings.
@@ -46,7 +48,7 @@ private:
     bool check_without_faults(const TrialPlan& trial, const Record& record);
     /// Returns false if the campaign ends without any fault.
     bool make_plan(const std::function<void(Record& first)>& inspect);
-    void confirm_causes();
+    void confirm_windows();
     void try_singles();
     void try_failing_message();
     void conclude();
@@ -54,7 +56,7 @@ private:
     void cover_failure(const Record& record);
     void confirm_early(Group group, const TrialPlan& trial, const Record& record,
                        const std::set<Promise>& broken);
-    void queue_repeats(const std::vector<Cause>& causes);
+    void queue_repeats(const std::vector<WindowGroup>& groups);
     void try_retries(const std::vector<PlannedFault>& retries, std::size_t planned);
     void try_each(const std::vector<PlannedFault>& faults, std::vector<Tried>& tried,
                   std::size_t planned);
@@ -64,8 +66,8 @@ private:
     void try_pairs();
     void try_random();
     void confirm_all();
-    /// Gives each cause of the single faults a finding. The one at `index` stands for all so far.
-    void split_by_cause(std::size_t index, const std::vector<Cause>& causes);
+    /// Replaces the findings of the slots by one for each promise that each group breaks.
+    void make_findings(const std::vector<WindowGroup>& groups);
     /// Runs a trial and records its outcome. Returns whether there are enough findings.
     bool try_out(const TrialPlan& trial, std::vector<Tried>& tried, std::size_t planned);
     void add_finding(Group group, const TrialPlan& trial, const Breach& breach,
@@ -74,11 +76,10 @@ private:
     void note_delays(const TrialPlan& trial, const Record& record);
     bool has_enough() const;
     bool has_time();
-    /// The causes in an application are told apart even if the run ends early.
+    /// The windows in an application are told apart even if the run ends early.
     void unless_stopped(const std::function<void()>& work);
 
     Tried outcome_of(const TrialPlan& trial, const Record& record) const;
-    void add_causes(const Record& record, Tried& tried) const;
     /// Removes the faults that could show nothing new.
     void narrow(Sequel& sequel) const;
 
@@ -100,6 +101,9 @@ private:
     std::set<PlannedFault> at_irregular_steps_;
     std::vector<Sequel> sequels_;
     std::map<std::tuple<Group, Theme, Promise>, Slot> slots_;
+    /// One trial of each sort, so that every window has a record to show.
+    using Sort = std::tuple<Group, Fault, Fault, std::string, std::uint32_t, Promise, Damage>;
+    std::map<Sort, Finding> samples_;
     bool is_searching_ = false;
     bool has_postponed_ = false;
     bool is_out_of_time_ = false;

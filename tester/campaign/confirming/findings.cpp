@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "tester/durations.h"
+#include "tester/findings/damage.h"
 
 namespace redeliver::tester {
 namespace {
@@ -35,7 +36,13 @@ std::vector<Tried> that_break(const std::vector<Tried>& tried, Promise promise,
         each.breaches = new_breaches(std::move(each.breaches), plan_of(each), known);
         if (breaks(each.breaches, promise)) culprits.push_back(std::move(each));
     }
+    const auto kind_of = [](const Tried& each) {
+        return std::tuple(each.site.family, each.site.course ? each.site.course->key : "",
+                          each.fault.is_retry(), each.fault.has_rival());
+    };
     std::ranges::stable_sort(culprits, {}, [&](const Tried& each) {
+        // The first trial is from the window that the finding will show.
+        const bool is_other_window = kind_of(each) != kind_of(tried.front());
         // A fault that takes several messages with it says more than one that takes a single one.
         const bool takes = promise == Promise::none_lost || promise == Promise::none_stuck;
         const auto victims =
@@ -44,7 +51,7 @@ std::vector<Tried> that_break(const std::vector<Tried>& tried, Promise promise,
         const std::string& service =
             std::ranges::find(each.breaches, promise, &Breach::promise)->service;
         const bool is_elsewhere = !service.empty() && service != each.fault.at.service;
-        return std::tuple(each.then.size(), certainty_of(each, promise), is_elsewhere, -victims,
+        return std::tuple(each.then.size(), is_other_window, is_elsewhere, -victims,
                           each.fault.fault);
     });
     // If the first does not recur, another kind of fault is the better second attempt.
@@ -61,65 +68,26 @@ std::vector<Tried> that_break(const std::vector<Tried>& tried, Promise promise,
 
 }  // namespace
 
-std::vector<Step> Window::steps() const {
-    std::vector<Step> all;
-    for (const std::optional<Step>& step : {after, at, before})
-        if (step) all.push_back(*step);
-    return all;
-}
-
-std::optional<CauseId> Tried::cause_of(Promise promise) const {
-    const auto found = causes.find(std::string(info_of(promise).breach));
-    return found == causes.end() ? std::nullopt : std::optional(found->second);
-}
-
-Certainty certainty_of(const Tried& tried, Promise promise) {
-    const std::optional<CauseId> id = tried.cause_of(promise);
-    if (!id) return Certainty::none;
-    return is_secondary(*id) ? Certainty::secondary : Certainty::recognised;
-}
-
-bool Finding::is_in_library() const {
-    return !sources.empty() && sources.size() == shown_steps.size() &&
-           std::ranges::all_of(
-               sources, [&](const auto& each) { return libraries.contains(each.second.library); });
-}
-
-void add_sources(const Sources& sources, CampaignResult& result) {
-    for (Finding& finding : result.findings) {
-        finding.has_stacks = finding.has_stacks.value_or(false);
-        for (const Step& step : finding.shown_steps) {
-            if (sources.lines.contains(step)) finding.sources[step] = sources.lines.at(step);
-            const auto used = sources.libraries.find(step.service);
-            if (used == sources.libraries.end()) continue;
-            finding.has_stacks = true;
-            finding.libraries.insert(used->second.begin(), used->second.end());
-        }
-        if (finding.diagnosis && sources.libraries.contains(finding.diagnosis->id.service))
-            finding.diagnosis =
-                diagnose({finding.breach, finding.plan, finding.record, result.calm},
-                         sources.libraries.at(finding.diagnosis->id.service));
-    }
-    std::ranges::stable_sort(result.findings, {}, [](const Finding& each) {
-        return std::tuple(!each.is_confirmed(), rank_of(each.breach.promise), each.is_in_library());
-    });
-}
-
-TrialPlan plan_of(const Tried& tried) { return {.fault = tried.fault, .then = tried.then}; }
-
 void Findings::simplify(const std::vector<Tried>& tried, Finding& finding, std::uint32_t tries) {
     const Promise promise = finding.breach.promise;
     // The repeats that have run are counted again below.
     if (!finding.is_confirmed() && finding.record.application) finding.tries = 0;
     const std::vector<Tried> culprits = that_break(tried, promise, plan_.known);
-    for (std::size_t i = 0; i < std::min<std::size_t>(culprits.size(), most_culprits); ++i) {
+    std::uint32_t repeated = 0;
+    for (std::size_t i = 0; i < culprits.size() && repeated < most_culprits; ++i) {
         const Breach breach = *std::ranges::find(culprits[i].breaches, promise, &Breach::promise);
         const TrialPlan trial = shrunk(plan_of(culprits[i]), promise);
         const TrialPlan thin = thinned(trial, breach);
+        // A review has the repeats of only some culprits, which need not be the first.
+        bool is_repeated = false;
         for (const TrialPlan& plan : {thin, trial}) {
-            Finding simple = {
-                .breach = breach, .plan = plan, .extent = finding.extent, .record = {}};
+            Finding simple = {.breach = breach,
+                              .plan = plan,
+                              .extent = finding.extent,
+                              .record = {},
+                              .window_id = finding.window_id};
             repeat(simple, tries);
+            if (simple.tries > 0 && !std::exchange(is_repeated, true)) ++repeated;
             if (simple.is_confirmed()) {
                 for (const Breach& each : culprits[i].breaches)
                     if (each.promise == promise && each.message != simple.breach.message)
@@ -173,9 +141,20 @@ TrialPlan Findings::thinned(const TrialPlan& trial, const Breach& breach) const 
 std::vector<Breach> Findings::breaches_in(const TrialPlan& trial, const Record& record) const {
     // A trial says nothing about a fault that never fired.
     if (trial.fault && !record.was_struck) return {};
+    return new_breaches(located(trial, record), trial, plan_.known);
+}
+
+std::vector<Breach> Findings::located(const TrialPlan& trial, const Record& record) const {
     Effects expected = plan_.expected;
     if (trial.messages > 0) expected.erase(expected.upper_bound(trial.messages), expected.end());
-    return new_breaches(judge(record, expected), trial, plan_.known);
+    std::vector<Breach> breaches = judge(record, expected);
+    if (!trial.fault) return breaches;
+    describe_damage(breaches, record, result_.calm);
+    for (Breach& breach : breaches) {
+        breach.site = site_in(result_.tables.front(), trial, record, breach.message);
+        breach.new_damage = plan_.known.new_damage(breach, trial);
+    }
+    return breaches;
 }
 
 bool Findings::count(Finding& finding, const Record& repeat) const {
@@ -218,7 +197,8 @@ bool Findings::recall(const std::vector<Tried>& tried, Finding& finding) const {
         Finding known = {.breach = finding.breach,
                          .plan = plan_of(culprit),
                          .extent = finding.extent,
-                         .record = {}};
+                         .record = {},
+                         .window_id = finding.window_id};
         known.plan.processes = Processes::fresh;
         for (const auto& [plan, record] : repeats_)
             if (plan == confirming(known.plan)) count(known, record);

@@ -8,17 +8,12 @@
 
 namespace redeliver::tester {
 
-TrialPlan plan_of(const Tried& tried);
-
-/// How much a trial says about the cause of its violation.
-enum class Certainty : std::uint8_t { recognised, secondary, none };
-Certainty certainty_of(const Tried& tried, Promise promise);
-
 /// Confirms findings: a violation must happen again with fresh processes.
 class Findings {
 public:
-    /// Both must outlive this object.
-    Findings(const RunTrial& run, const CampaignPlan& plan) : run_(run), plan_(plan) {}
+    /// All must outlive this object.
+    Findings(const RunTrial& run, const CampaignPlan& plan, const CampaignResult& result)
+        : run_(run), plan_(plan), result_(result) {}
 
     /// Repeats the finding's trial with fresh processes, and counts the results in the finding.
     void repeat(Finding& finding, std::uint32_t tries);
@@ -32,6 +27,8 @@ public:
     /// Runs a trial. If its damage is like that of an accepted finding, and does not come back in a
     /// few repeats, then its fault is not the cause. This returns one of those repeats then.
     Record run_past_chance(const TrialPlan& trial) const;
+    /// The violations of a trial, each with its site and its damage.
+    std::vector<Breach> located(const TrialPlan& trial, const Record& record) const;
     bool has_repeated(const TrialPlan& trial) const;
     bool has_confirmed_any() const { return has_confirmed_any_; }
 
@@ -47,6 +44,7 @@ private:
 
     const RunTrial& run_;
     const CampaignPlan& plan_;
+    const CampaignResult& result_;
     /// Those of an application, where each costs a start. One serves all promises that it breaks.
     std::vector<std::pair<TrialPlan, Record>> repeats_;
     bool has_confirmed_any_ = false;

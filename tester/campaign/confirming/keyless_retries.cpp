@@ -44,7 +44,6 @@ void ask_about_retry(const Record& record, const UserAnswers& answers, Tried& tr
                                               damage_by_retry(record, tried))}};
     tried.outcome = Outcome::as_promised;
     tried.breaches.clear();
-    tried.causes.clear();
     tried.why.clear();
 }
 

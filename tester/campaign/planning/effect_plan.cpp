@@ -5,6 +5,8 @@
 #include <tuple>
 #include <utility>
 
+#include "tester/history/course.h"
+
 namespace redeliver::tester {
 namespace {
 
@@ -12,29 +14,6 @@ namespace {
 constexpr Fault refusal{"failed"};
 
 bool is_outage(Fault kind) { return kind == Fault::short_outage || kind == Fault::long_outage; }
-
-std::set<Step> writing_steps_of(const Record& record) {
-    std::set<Step> steps;
-    const auto& writes = record.application.value().writes;
-    for (const WritingStep& each : writes ? writes->writing_steps : std::vector<WritingStep>()) {
-        // Another service may have begun a step while this one ran.
-        std::size_t position = std::min(each.position, record.steps.size());
-        while (position > 0 && record.steps[position - 1].service != each.service) --position;
-        if (position > 0) steps.insert(record.steps[position - 1]);
-    }
-    return steps;
-}
-
-/// For a step that is not known to have written anything.
-bool is_effect_by_role(const StepTraits& traits, bool knows_writes) {
-    if (traits.is_fetch || traits.settles || traits.is_late || traits.changes_broker) return true;
-    if (!traits.leaves_trace) return false;
-    // A broker reports each change of its data, but not what its subscribers do.
-    if (traits.is_for_broker) return traits.access == model::Access::unknown;
-    if (!traits.is_for_store()) return true;
-    // A commit that is not known to have written ends a transaction that has only read.
-    return knows_writes ? traits.may_write_rows() : traits.access != model::Access::reads;
-}
 
 bool has_unseen_writes(const Record& record) {
     const auto& writes = record.application.value().writes;

@@ -45,13 +45,13 @@ std::vector<Step> other_moments(Fault fault, const Record& calm, const Effects& 
 
 /// What was done about a message, and how often it was delivered. A fault that changes nothing of
 /// that has come too early or too late to matter.
-using Course = std::vector<std::pair<std::string, std::uint32_t>>;
+using StepNames = std::vector<std::pair<std::string, std::uint32_t>>;
 
-Course course_of(std::uint32_t message, const Record& record) {
+StepNames course_of(std::uint32_t message, const Record& record) {
     using Kind = Event::Kind;
     static const std::set<Kind> done = {Kind::delivered, Kind::claimed, Kind::acknowledged,
                                         Kind::asked};
-    Course course;
+    StepNames course;
     for (const Event& event : record.events)
         if (event.message == message && done.contains(event.kind))
             course.emplace_back(event.what, event.deliveries);

@@ -1,7 +1,6 @@
 // What follows from the trials of a campaign.
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <tuple>
 #include <utility>
@@ -9,49 +8,9 @@
 #include <fmt/format.h>
 
 #include "tester/campaign/confirming/campaign.h"
-#include "tester/campaign/confirming/findings.h"
-#include "tester/campaign/confirming/trial_groups.h"
+#include "tester/durations.h"
 
 namespace redeliver::tester {
-namespace {
-
-std::vector<Step> steps_to_show(const Finding& finding, const Violation& violation,
-                                const Record& points) {
-    std::vector<Step> steps;
-    for (const std::vector<Step>& part :
-         {finding.window.steps(), finding.diagnosis.value_or(Diagnosis()).steps,
-          wrong_writers(violation)})
-        for (const Step& step : part)
-            if (std::ranges::count(steps, step) == 0) steps.push_back(step);
-    // A worker's baseline lists its inferred steps last, whenever they are sent.
-    if (std::ranges::none_of(steps, &Step::is_inferred))
-        std::ranges::stable_sort(
-            steps, {}, [&](const Step& step) { return std::ranges::find(points.steps, step); });
-    return steps;
-}
-
-/// A planned retry that never came, because the request succeeded, leaves only its plain fault.
-void merge_unused_retries(std::vector<Finding>& findings) {
-    for (auto retry = findings.begin(); retry != findings.end(); ++retry) {
-        if (!retry->plan.has(Fault::request_retried) || has_retry(retry->record) ||
-            !retry->diagnosis)
-            continue;
-        const CauseId id = retry->diagnosis.value().id;
-        const auto plain = std::ranges::find_if(findings, [&](const Finding& each) {
-            return each.plan.fault && !each.plan.has(Fault::request_retried) && each.diagnosis &&
-                   each.diagnosis->id == id && each.breach.promise == retry->breach.promise;
-        });
-        if (plain == findings.end()) continue;
-        if (!plain->is_confirmed()) std::iter_swap(plain, retry);
-        plain->extent += retry->extent;
-        plain->other_faults.push_back(retry->plan.fault.value());
-        std::ranges::copy(retry->other_faults, std::back_inserter(plain->other_faults));
-        findings.erase(retry);
-        return merge_unused_retries(findings);
-    }
-}
-
-}  // namespace
 
 Theme theme_of(const TrialPlan& trial, Promise promise) {
     if (!is_about_data(promise) && promise != Promise::checks_hold) return Theme::faults;
@@ -127,9 +86,30 @@ std::vector<Limit> limits_in(const CampaignResult& result) {
     // A program that a short fault leaves deaf does not bear one until its last attempt.
     const bool is_deaf_sooner = std::ranges::any_of(
         result.tried, [&](const Tried& each) { return !each.limit && is_deaf(each); });
+    // One trial measures an outage at one step. A shorter one may do harm at another.
+    const auto is_contradicted = [&](const Tried& measured) {
+        return measured.fault.fault == Fault::lasting_outage && measured.limit->seconds >= 1.0 &&
+               std::ranges::any_of(result.tried, [&](const Tried& each) {
+                   const Fault fault = each.fault.fault;
+                   return (fault == Fault::short_outage || fault == Fault::long_outage) &&
+                          each.server == measured.server && !each.breaches.empty() &&
+                          *measured.limit->seconds >=
+                              std::chrono::duration<double>(fault == Fault::short_outage
+                                                                ? timing::short_outage
+                                                                : timing::long_outage)
+                                  .count();
+               });
+    };
     std::vector<Limit> limits;
-    for (const Tried& tried : result.tried)
-        if (tried.limit && !(is_deaf_sooner && is_deaf(tried))) limits.push_back(*tried.limit);
+    std::set<std::string> contradicted;
+    for (const Tried& tried : result.tried) {
+        if (!tried.limit || (is_deaf_sooner && is_deaf(tried))) continue;
+        limits.push_back(*tried.limit);
+        if (is_contradicted(tried)) contradicted.insert(tried.limit->fault);
+    }
+    std::erase_if(limits, [&](const Limit& each) {
+        return contradicted.contains(each.fault) && each.seconds >= 1.0;
+    });
     return lowest_limits(limits);
 }
 
@@ -150,32 +130,6 @@ std::map<std::string, std::map<std::string, std::size_t>> excuses_of(const Campa
         for (const auto& [rule, what] : tried.excused)
             if (!tried.is_covered) ++trials[rule][what];
     return trials;
-}
-
-void explain_findings(CampaignResult& result, const KnownBreaches& known) {
-    const std::vector<Cause> causes = causes_of(result.tried, known);
-    for (Finding& finding : result.findings) {
-        const auto cause = std::ranges::find_if(causes, [&](const Cause& each) {
-            return each.promise == finding.breach.promise && each.has(finding.plan);
-        });
-        finding.window =
-            window_of(finding, cause == causes.end() ? Cause() : *cause, result.baseline.points);
-        const Violation violation = {finding.breach, finding.plan, finding.record, result.calm};
-        finding.diagnosis = finding.is_refuted() ? std::nullopt : diagnose(violation);
-        finding.labels = labels_of(violation);
-        finding.shown_steps = steps_to_show(finding, violation, result.baseline.points);
-        if (cause != causes.end()) finding.other_faults = cause->faults_besides(finding.plan);
-    }
-    if (std::optional<Finding>& slowest = result.slowest)
-        slowest->labels = labels_of({slowest->breach, slowest->plan, slowest->record, result.calm});
-    merge_unused_retries(result.findings);
-    // Causes of the same kind of damage are read together.
-    std::map<Promise, std::size_t> places;
-    for (const Finding& each : result.findings) places.emplace(each.breach.promise, places.size());
-    std::ranges::stable_sort(result.findings, {}, [&](const Finding& each) {
-        return std::tuple(!each.is_confirmed(), rank_of(each.breach.promise),
-                          places.at(each.breach.promise));
-    });
 }
 
 }  // namespace redeliver::tester

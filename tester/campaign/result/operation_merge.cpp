@@ -21,6 +21,7 @@ void add_campaign(const CampaignResult& own, CampaignResult& whole) {
     whole.planned += own.planned;
     whole.not_sampled += own.not_sampled;
     whole.without_faults.insert(own.without_faults.begin(), own.without_faults.end());
+    append(whole.tables, own.tables);
     append(whole.tried, own.tried);
     append(whole.untried, own.untried);
     append(whole.findings, own.findings);

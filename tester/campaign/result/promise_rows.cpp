@@ -212,7 +212,9 @@ private:
         // With several requests, a wrong order shows as other data.
         for (const Finding& finding : campaign_.findings)
             if (finding.plan.has(Fault::swapped) ||
-                (finding.diagnosis && finding.diagnosis->id.name == "older-event-wins"))
+                (finding.plan.has(Fault::requests_overlap) &&
+                 finding.plan.fault->rival == Rival::next_request &&
+                 finding.breach.promise == Promise::none_different))
                 add(Subject::order, finding.is_confirmed() ? Shown::broke : Shown::undecided,
                     finding.extent, fmt::format("see {}", info_of(finding.breach.promise).breach));
             else if (finding.breach.promise == Promise::none_different)

@@ -207,7 +207,7 @@ Summary summarize(const StoredRun& run, const CampaignPlan& plan, CampaignResult
     summary.endings = endings_of(campaign, plan.known);
     const std::vector<std::string> notes = tolerance_notes(campaign);
     summary.notes.insert(summary.notes.begin(), notes.begin(), notes.end());
-    explain_findings(campaign, plan.known);
+    explain_findings(campaign);
     summary.promises = promise_rows(run, campaign, summary);
     return summary;
 }

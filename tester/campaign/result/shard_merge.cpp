@@ -11,7 +11,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "tester/campaign/confirming/trial_groups.h"
 #include "tester/campaign/result/promise_rows.h"
 
 namespace redeliver::tester {
@@ -46,39 +45,92 @@ void sort_as_planned(const ShardResults& shards, CampaignResult& whole) {
                                  [&](const Tried& each) { return positions[each.fault]; });
 }
 
-/// Keeps one finding for each cause: a confirmed one if there is any, and the simplest
-/// of those.
-void merge_findings(const std::vector<Finding>& findings, std::size_t shard,
-                    const std::vector<Cause>& causes, MergedShards& merged) {
+/// A shard has only the branches that its own errors have led into.
+EffectTable merged_table(const ShardResults& shards) {
+    EffectTable whole;
+    for (const ShardResult& part : shards) {
+        const EffectTable& own = part.campaign.tables.front();
+        for (const EffectTable::CoursePointer& course : own.courses)
+            if (!std::ranges::contains(whole.courses, course->key, &Course::key))
+                whole.courses.push_back(course);
+        for (const auto& [branch, steps] : own.errors) whole.errors[branch].insert_range(steps);
+        for (const auto& [row, events] : own.kills) whole.kills.emplace(row, events);
+        whole.sources.append_range(own.sources);
+    }
+    return whole;
+}
+
+/// A stored site has only the key of its course. The baselines of two shards may differ.
+void link_sites(CampaignResult& whole) {
+    const std::vector<EffectTable::CoursePointer>& courses = whole.tables.front().courses;
+    const auto link = [&](FaultSite& site) {
+        if (!site.course) return;
+        const auto course = std::ranges::find(courses, site.course->key, &Course::key);
+        const bool fits = course != courses.end() && site.step < (*course)->steps.size() &&
+                          site.position <= (*course)->effects.size();
+        site = fits ? FaultSite{site.family, *course, site.position, site.step}
+                    : FaultSite{site.family};
+    };
+    for (std::vector<Tried>* const trials : {&whole.tried, &whole.starts.tried, &whole.pairs.tried})
+        for (Tried& tried : *trials) {
+            link(tried.site);
+            for (Breach& breach : tried.breaches) link(breach.site);
+        }
+}
+
+/// Keeps one finding for each promise that a group of windows breaks: a confirmed one if there is
+/// any, and the simplest of those. A shard has seen only some positions of each window.
+void merge_findings(const ShardResults& shards, MergedShards& merged) {
     const auto rank = [](const Finding& each) {
         const PlannedFault first = each.plan.fault.value_or(PlannedFault());
         return std::tuple(!each.is_confirmed(), each.is_race(), faults_of(each.plan).size(),
                           strikes_at_start(each.plan), each.breach.service != first.at.service,
                           first.fault, each.breach.message);
     };
-    const auto slot_of = [&](const Finding& each) {
-        const Promise promise = each.breach.promise;
-        const auto is_its_cause = [&](const Cause& cause) {
-            return cause.promise == promise && cause.has(each.plan);
-        };
-        return std::tuple(promise, theme_of(each.plan, promise),
-                          std::ranges::find_if(causes, is_its_cause));
+    const auto origins_of = [&](const auto& fits) {
+        std::vector<MergedShards::Origin> origins;
+        for (std::size_t shard = 0; shard < shards.size(); ++shard)
+            for (std::size_t i = 0; i < shards[shard].campaign.findings.size(); ++i)
+                if (fits(shards[shard].campaign.findings[i])) origins.push_back({shard, i});
+        return origins;
     };
-    std::vector<Finding>& all = merged.campaign.findings;
-    for (std::size_t index = 0; index < findings.size(); ++index) {
-        const Finding& finding = findings[index];
-        const auto same = std::ranges::find(all, slot_of(finding), slot_of);
-        if (same == all.end()) {
-            all.push_back(finding);
-            merged.finding_origins.push_back({shard, index});
-            continue;
-        }
-        const std::uint32_t extent = same->extent + finding.extent;
-        if (rank(finding) < rank(*same)) {
-            *same = finding;
-            merged.finding_origins[static_cast<std::size_t>(same - all.begin())] = {shard, index};
-        }
-        same->extent = extent;
+    const auto finding_at = [&](MergedShards::Origin origin) -> const Finding& {
+        return shards[origin.shard].campaign.findings[origin.index];
+    };
+    const std::vector<WindowGroup> groups = window_groups(every_trial(merged.campaign));
+    std::vector<std::pair<Finding, MergedShards::Origin>> all;
+    const auto keep_best = [&](const std::vector<MergedShards::Origin>& origins,
+                               const std::string& window_id, std::size_t extent) {
+        if (origins.empty()) return;
+        const auto best =
+            std::ranges::min(origins, {}, [&](auto each) { return rank(finding_at(each)); });
+        Finding& finding = all.emplace_back(finding_at(best), best).first;
+        finding.window_id = window_id;
+        finding.extent = static_cast<std::uint32_t>(extent);
+        if (!window_id.empty()) add_windows(groups, merged.campaign.tables.front(), finding);
+    };
+    for (const PromiseInfo& info : every_promise()) {
+        const Promise promise = info.promise;
+        const auto is_in = [&](const WindowGroup& group, const Finding& each) {
+            return each.breach.promise == promise && group.has(promise, each.plan);
+        };
+        for (const WindowGroup& group : groups)
+            keep_best(origins_of([&](const Finding& each) { return is_in(group, each); }), group.id,
+                      group.trials(promise).size());
+        const auto without_window = origins_of([&](const Finding& each) {
+            return each.breach.promise == promise &&
+                   std::ranges::none_of(groups,
+                                        [&](const auto& group) { return is_in(group, each); });
+        });
+        std::size_t extent = 0;
+        for (const MergedShards::Origin origin : without_window)
+            extent += finding_at(origin).extent;
+        keep_best(without_window, "", extent);
+    }
+    std::ranges::stable_sort(all, {}, [](const auto& each) { return each.first.rank(); });
+    for (auto& [finding, origin] : all) {
+        merged.campaign.findings.push_back(std::move(finding));
+        merged.finding_origins.push_back(origin);
     }
 }
 
@@ -220,20 +272,12 @@ std::vector<Gap> merged_gaps(const ShardResults& shards, bool is_planned) {
 MergedShards merge_shards(const std::vector<ShardResult>& shards) {
     MergedShards merged;
     for (const ShardResult& part : shards) merge_trials(part, merged);
-    // A shard has seen only some moments of each stretch.
-    std::vector<Tried> trials = merged.campaign.tried;
-    for (Tried& each : trials)
-        if (each.outcome != Tried::Outcome::broken) each.breaches.clear();
-    const std::vector<Cause> causes = causes_of(trials, {});
-    for (std::size_t i = 0; i < shards.size(); ++i) {
-        merge_findings(shards[i].campaign.findings, i, causes, merged);
-        merge_examples(shards[i].campaign.examples, i, merged);
-    }
-    for (Finding& finding : merged.campaign.findings)
-        for (const Cause& cause : causes)
-            if (cause.promise == finding.breach.promise && cause.has(finding.plan))
-                finding.other_faults = cause.faults_besides(finding.plan);
     sort_as_planned(shards, merged.campaign);
+    merged.campaign.tables = {merged_table(shards)};
+    link_sites(merged.campaign);
+    merge_findings(shards, merged);
+    for (std::size_t i = 0; i < shards.size(); ++i)
+        merge_examples(shards[i].campaign.examples, i, merged);
     const auto joined = [&](std::string Summary::*text) {
         const auto text_of = [&](const ShardResult& part) {
             return std::vector{part.summary.*text};

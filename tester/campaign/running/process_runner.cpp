@@ -393,7 +393,8 @@ Record ProcessRunner::run_with_faults_at_start(const TrialPlan& plan, std::uint3
 
 Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
                                 bool matches_batches) {
-    sim::ensure(!plan.fault || !pool_.logs_stacks(), "no fault runs under the hooks");
+    sim::ensure(!plan.fault || plan.logs_stacks || !pool_.logs_stacks(),
+                "no fault that gets a verdict runs under the hooks");
     Record record = evaluator_->observe(
         plan, messages,
         [&](const TrialPlan& exact, WriteRecorder* writes, const auto& jump_policy) {
@@ -424,7 +425,7 @@ Record ProcessRunner::run_trial(const TrialPlan& plan, std::uint32_t messages,
     if (!before_faults_ && !plan.fault && plan.clock == Clock::stands) effects_.check_total(record);
     record.start = start_;
     if (options_.logs_first_stacks && pool_.logs_stacks() && !plan.only_tries_request &&
-        !must_repeat_)
+        !plan.fault && !must_repeat_)
         first_stacks_ = record;
     if (has_outrun_a_timer(plan, record, messages)) {
         must_repeat_ = true;

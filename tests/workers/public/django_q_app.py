@@ -3,6 +3,7 @@
 It takes Django's commands, or `send KEY`.
 """
 
+import multiprocessing
 import os
 import sys
 import time
@@ -19,6 +20,8 @@ def report(key):
 
 
 if __name__ == "__main__":
+    # The cluster's processes must inherit the settings, and Python 3.14 no longer forks by default.
+    multiprocessing.set_start_method("fork")
     limits = {"retry": 600, "timeout": 300} if "FIXED" in os.environ else {"retry": 60}
     settings.configure(
         SECRET_KEY="test",
