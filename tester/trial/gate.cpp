@@ -35,7 +35,7 @@ constexpr std::size_t max_connections = 400;
 /// A broker holds what it gets, and the tester copies that several times to search it for keys. So
 /// with little memory, the limit must apply earlier.
 std::size_t max_bytes_per_trial() {
-    constexpr std::size_t copies = 16;
+    constexpr std::size_t copies = 24;
     ::rlimit address_space = {RLIM_INFINITY, RLIM_INFINITY};
     ::getrlimit(RLIMIT_AS, &address_space);
     const auto machine = static_cast<std::size_t>(::sysconf(_SC_PHYS_PAGES)) *

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <set>
 
 #include <fmt/format.h>
@@ -111,6 +112,16 @@ std::map<RedisKey, RedisValue> values_in(std::uint32_t database,
 
 std::string place_of(const RedisKey& key) { return "Redis " + masked(key.name); }
 
+std::set<std::string> changed_entries(const RedisValue& before, const RedisValue& after) {
+    // Values may be large, so none is copied.
+    std::vector<std::pair<std::string_view, std::string_view>> changed;
+    std::ranges::set_symmetric_difference(before.entries, after.entries,
+                                          std::back_inserter(changed));
+    return changed | std::views::keys |
+           std::views::transform([](auto name) { return std::string(name); }) |
+           std::ranges::to<std::set>();
+}
+
 std::vector<Write> writes_between(const RedisKey& key, const RedisValue& before,
                                   const RedisValue& after) {
     std::vector<Write> writes;
@@ -120,10 +131,7 @@ std::vector<Write> writes_between(const RedisKey& key, const RedisValue& before,
         return writes;
     }
     const RedisType type = after.entries.empty() ? before.kind : after.kind;
-    std::map<std::string, std::string> changed;
-    std::ranges::set_symmetric_difference(before.entries, after.entries,
-                                          std::inserter(changed, changed.end()));
-    for (const auto& [name, text] : changed)
+    for (const std::string& name : changed_entries(before, after))
         if (type != RedisType::map || masked(name) != name)
             add_entry_writes(key, type, name, before, after, writes);
     if (type == RedisType::map) {

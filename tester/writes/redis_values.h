@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -39,5 +40,8 @@ std::string place_of(const RedisKey& key);
 /// own, like each entry of the other types.
 std::vector<Write> writes_between(const RedisKey& key, const RedisValue& before,
                                   const RedisValue& after);
+
+/// The names of the entries that are new, gone or different.
+std::set<std::string> changed_entries(const RedisValue& before, const RedisValue& after);
 
 }  // namespace redeliver::tester

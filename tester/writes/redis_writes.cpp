@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
-#include <iterator>
+#include <ranges>
 #include <span>
 #include <utility>
 
@@ -227,21 +227,17 @@ void RedisWrites::compare(const RedisKey& key, RedisValue found) {
         old = {};
     }
 
-    std::map<std::string, std::string> changed;
-    std::ranges::set_symmetric_difference(old.entries, found.entries,
-                                          std::inserter(changed, changed.end()));
+    std::set<std::string> changed = changed_entries(old, found);
     // A number that is read and then set to another is a counter too.
-    for (const auto& [entry, text] : changed) {
+    for (const std::string& entry : changed) {
         const bool was_read = use.read_fields.erase(entry) > 0 || use.is_read;
         if (was_read && may_be_a_total(old, entry) && may_be_a_total(found, entry))
             use.growing_fields.insert(entry);
     }
     if (!changed.empty()) use.is_read = false;
 
-    if (found.expires_at && !old.expires_at)
-        changed.insert(found.entries.begin(), found.entries.end());
-    if (found.expires_at || (old.expires_at && found.entries.empty()))
-        for (const auto& [entry, text] : changed) use.hidden.insert(entry);
+    if (found.expires_at && !old.expires_at) changed.insert_range(found.entries | std::views::keys);
+    if (found.expires_at || (old.expires_at && found.entries.empty())) use.hidden.merge(changed);
     std::erase_if(use.hidden, [&](const std::string& entry) { return use.counts(entry); });
     update_left_out(key, use);
 

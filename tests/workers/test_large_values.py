@@ -20,4 +20,4 @@ class InTwoGigabytes(InAFolder):
     def test_the_limit_of_a_trial_comes_before_the_memory_is_used(self):
         done = self.run_limited("--messages", "12", *stream_worker("stores_a_document", "50"))
         self.assertEqual(done.returncode, 64, done.stdout + done.stderr)
-        self.assertIn("more than 122 MiB in one trial", done.stderr)
+        self.assertIn("more than 81 MiB in one trial", done.stderr)
