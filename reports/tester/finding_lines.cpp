@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <ranges>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -24,6 +25,7 @@ enum class Topic : std::uint8_t {
     doubt,
     next,
     source,
+    other_label,
     output,
     seen,
     other_shape,
@@ -61,15 +63,15 @@ public:
     std::string fitted_to(std::size_t left) {
         constexpr std::size_t all = 99;
         constexpr auto rounds = std::to_array<std::pair<Topic, std::size_t>>(
-            {{Topic::title, 3},       {Topic::need, 2},     {Topic::replay, 1},
-             {Topic::damage, 1},      {Topic::next, 1},     {Topic::source, 2},
-             {Topic::doubt, 1},       {Topic::output, 1},   {Topic::seen, 1},
-             {Topic::other_shape, 1}, {Topic::rows, 1},     {Topic::damage, 2},
-             {Topic::next, 2},        {Topic::doubt, 2},    {Topic::seen, 2},
-             {Topic::other_shape, 2}, {Topic::also, 1},     {Topic::output, all},
-             {Topic::when, all},      {Topic::damage, all}, {Topic::next, all},
-             {Topic::doubt, all},     {Topic::rows, all},   {Topic::also, all},
-             {Topic::detail, all}});
+            {{Topic::title, 3},       {Topic::need, 2},        {Topic::replay, 1},
+             {Topic::damage, 1},      {Topic::next, 1},        {Topic::source, 2},
+             {Topic::other_label, 1}, {Topic::doubt, 1},       {Topic::output, 1},
+             {Topic::seen, 1},        {Topic::other_shape, 1}, {Topic::rows, 1},
+             {Topic::damage, 2},      {Topic::next, 2},        {Topic::doubt, 2},
+             {Topic::seen, 2},        {Topic::other_shape, 2}, {Topic::other_label, 2},
+             {Topic::also, 1},        {Topic::output, all},    {Topic::when, all},
+             {Topic::damage, all},    {Topic::next, all},      {Topic::doubt, all},
+             {Topic::rows, all},      {Topic::also, all},      {Topic::detail, all}});
         for (const auto& [topic, lines] : rounds)
             for (Part& part : parts_) {
                 const std::size_t wanted = std::min(lines, part.lines.size());
@@ -153,8 +155,12 @@ std::string finding_lines(const Bug& bug, bool is_verbose, const Look& look) {
         layout.add_text(Topic::other_shape, "also", title);
         layout.add_text(Topic::detail, "need", requirement);
     }
+    // The rows of the promises refer to each label, so it must stand somewhere.
+    std::set labels = {finding.breach.promise};
     for (const FindingReport* const other : bug.others)
-        layout.add_text(Topic::also, "also", other_damage_text(*other));
+        layout.add_text(
+            labels.insert(other->finding->breach.promise).second ? Topic::other_label : Topic::also,
+            "also", other_damage_text(*other));
     layout.add_text(Topic::also, "also", also_text(told));
     const bool is_sure = finding.is_confirmed() && !finding.is_race();
     layout.add_text(is_sure ? Topic::detail : Topic::doubt, "repeats", repeats_text(finding));

@@ -303,6 +303,13 @@ std::string fault_of(const tester::Tried& tried, const tester::Finding& finding)
         .breach = finding.breach, .plan = plan_of(tried), .record = {}, .labels = finding.labels};
     const tester::Step step = faults_of(other.plan).back().at;
     if (is_request(step)) other.record.traits[step].server = tried.server;
+    if (!tried.sentence.empty()) {
+        other.record.events.push_back({.what = step.command,
+                                       .fault = faults_of(other.plan).back().injected(),
+                                       .sentence = tried.sentence});
+        // The whole fault is named: both kills, or the error in a backlog.
+        other.record.fault_positions.resize(2);
+    }
     other.record.application.emplace();
     return cause_of(other);
 }
@@ -453,7 +460,13 @@ void add_window_words(FindingReport& told) {
     if (finding.windows.empty() || finding.is_refuted()) return;
     const tester::Window& window = finding.windows.front();
     told.title = window_title(window, finding.damage(), told.when);
-    told.advice = requirement_of(window, finding.damage());
+    // One repair must cover every place that the finding's windows repeat.
+    tester::Damage damage = finding.damage();
+    for (const tester::Window& other : finding.windows)
+        if (window.shape() == tester::Shape::repeat && other.shape() == window.shape() &&
+            other.course == window.course && other.lane.kind == window.lane.kind)
+            damage.insert_range(other.damage);
+    told.advice = requirement_of(window, damage);
 }
 
 std::vector<Bug> bugs_of(const std::vector<FindingReport>& findings) {

@@ -100,6 +100,7 @@ void members(auto& io, tester::Tried& tried) {
     io("retried", tried.was_retried);
     io("site", tried.site);
     io("server", tried.server);
+    io("sentence", tried.sentence);
     io("operation", tried.operation);
     io("breaches", tried.breaches);
 }

@@ -1,7 +1,9 @@
 #include "reports/tester/window_words.h"
 
 #include <algorithm>
+#include <array>
 #include <ranges>
+#include <span>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -93,18 +95,32 @@ std::string stretch_text(const Window& window) {
     return "after " + after + (before == tester::end_name ? "" : " and before " + before);
 }
 
-/// Whether the first bound writes all that is damaged, on the server of the second bound.
-bool can_be_one_transaction(const Window& window, const Damage& damage) {
+/// Whether the window and both of its bounds are effects on one database.
+bool fits_one_transaction(const Window& window) {
+    if (!window.course || window.first == 0 || window.last >= window.course->effects.size())
+        return false;
+    constexpr std::array<std::string_view, 4> databases = {"PostgreSQL", "MySQL", "MongoDB",
+                                                           "Redis"};
+    const auto server_at = [&](std::uint32_t position) {
+        return window.course->steps[window.course->effects[position].steps.back()].server;
+    };
+    return std::ranges::contains(databases, server_at(window.last)) &&
+           std::ranges::all_of(
+               std::views::iota(window.first - 1, window.last),
+               [&](auto position) { return server_at(position) == server_at(window.last); }) &&
+           !std::ranges::contains(window.damage, tester::the_work, &Harm::place);
+}
+
+/// Whether the effects before the window's last bound write all that is damaged.
+bool writes_all_of(const Window& window, const Damage& damage) {
     const tester::Course& course = *window.course;
-    const std::vector<std::uint32_t>& first = course.effects[window.first - 1].steps;
-    const std::uint32_t second = course.effects[window.last].steps.back();
-    return course.steps[first.back()].server == course.steps[second].server &&
-           std::ranges::all_of(damage, [&](const Harm& harm) {
-               return harm.place != "mail" && !tester::holds_calls(harm.place) &&
-                      std::ranges::any_of(first, [&](std::uint32_t step) {
-                          return course.steps[step].touches(harm.place);
-                      });
-           });
+    auto steps =
+        std::span(course.effects).subspan(window.first - 1, window.last - window.first + 1) |
+        std::views::transform(&tester::Effect::steps) | std::views::join;
+    return std::ranges::all_of(damage, [&](const Harm& harm) {
+        return std::ranges::any_of(
+            steps, [&](std::uint32_t step) { return course.steps[step].touches(harm.place); });
+    });
 }
 
 std::string error_clause(const Window& window) {
@@ -176,6 +192,12 @@ std::string requirement_of(const Window& window, const Damage& damage) {
             "The process must recover, and the work must be finished{} or be kept "
             "where it can be run again.",
             kind == Promise::none_late ? " in time" : "");
+    const bool is_stop = window.lane.kind == Window::Lane::Kind::kills;
+    if (shape == Shape::gap && is_stop && fits_one_transaction(window))
+        return fmt::format(
+            "{} must be committed together with {}, or something durable must say that the rest is "
+            "due, and be acted on.",
+            after, before);
     if (shape == Shape::gap)
         return fmt::format(
             "{}, something durable must still say that the rest is due, and something must act on "
@@ -194,8 +216,8 @@ std::string requirement_of(const Window& window, const Damage& damage) {
     if (kind != Promise::none_twice)
         return "After the error, the work must be tried again, or be kept as failed where it can "
                "be run again. What came before must be safe to repeat.";
-    const bool has_partner = window.lane.kind == Window::Lane::Kind::kills && window.first > 0 &&
-                             before != tester::end_name && can_be_one_transaction(window, damage);
+    const bool has_partner =
+        is_stop && fits_one_transaction(window) && writes_all_of(window, damage);
     return fmt::format(
         "It must be safe to repeat {}{}.", places,
         has_partner ? fmt::format(", or {} must be committed together with {}", after, before)

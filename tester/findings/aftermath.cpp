@@ -84,13 +84,18 @@ public:
             return fmt::format("no attempt follows: nothing more is sent for this work by {}",
                                service);
         if (has_stopped && !has_retry(violation_.trial) && std::ranges::all_of(later_, only_reads))
-            return fmt::format("no attempt follows: {} only sends {}{}", service,
+            return fmt::format("no attempt follows: apart from polls, {} only sends {}{}", service,
                                later_.front().step.command,
                                later_.size() > 1 ? " and other queries" : "");
         // To go on after an error as if nothing had happened is what a reader must see.
         const bool begins_again =
             has_stopped || later_.front().step.repeats(fault->step) || is_delivery(later_.front());
-        return steps_text(begins_again ? first_unusual() : 0);
+        const bool has_restarted =
+            !has_stopped && std::any_of(fault->event, later_.front().event, [&](const Event& each) {
+                return each.kind == Event::Kind::started && each.who == later_.front().event->who;
+            });
+        return (has_restarted ? "after a restart, " : "") +
+               steps_text(begins_again ? first_unusual() : 0);
     }
 
 private:

@@ -7,6 +7,7 @@
 
 #include "tester/findings/courses.h"
 #include "tester/findings/step_labels.h"
+#include "tester/history/held_request.h"
 
 namespace redeliver::tester {
 namespace {
@@ -142,7 +143,9 @@ FaultSite site_in(const EffectTable& table, const TrialPlan& plan, const Record&
                   std::uint32_t message) {
     if (!plan.fault) return {};
     const PlannedFault fault = faults_of(plan).back();
-    const FaultFamily family = family_of(fault);
+    FaultFamily family = family_of(fault);
+    // A hold that outlasts the client's timeout is an error to it, with or without a rival.
+    if (family == FaultFamily::overlap && has_given_up_request(record)) family = FaultFamily::error;
     if (family == FaultFamily::other || !is_request(fault.at) || fault.at.message == 0)
         return {.family = family};
     std::vector<EffectTable::CoursePointer> courses;

@@ -62,6 +62,9 @@ struct Tried {
     FaultSite site = {};
     /// The server of the last fault's step, or the one that it takes down.
     std::string server = {};
+    /// What the last fault has done on that server, with `{}` for its step. Empty if it never
+    /// fired.
+    std::string sentence = {};
     std::set<Excuse> excused = {};
     std::set<Assumption> assumptions = {};
     std::optional<Limit> limit = {};

@@ -79,8 +79,13 @@ bool goes_with(const Window& known, const Window& window) {
     const auto is_shared = [&](const Harm& harm) {
         return std::ranges::any_of(known.damage, std::bind_front(is_same_harm, harm));
     };
+    // What makes a repeat safe brings no lost work back.
+    const auto loses = [](const Window& each) {
+        return each.has(Promise::none_lost) || each.has(Promise::none_half_done);
+    };
     if (known.lane.kind != window.lane.kind)
-        return known.first == window.first && std::ranges::any_of(window.damage, is_shared);
+        return known.first == window.first && std::ranges::any_of(window.damage, is_shared) &&
+               (loses(known) || !loses(window));
     // The same fault may lose work, and repeat other work if its request is sent again.
     if (known.first == window.first ||
         (window.lane.is_retried && !known.lane.is_retried && is_within(window, known)))

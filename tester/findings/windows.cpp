@@ -28,7 +28,7 @@ Lane lane_of(const Tried& tried) {
     } else if (fault == Fault::request_lost || fault == Fault::answer_lost ||
                fault.name == "failed") {
         lane.kind = Lane::Kind::errors;
-    } else if (fault == Fault::requests_overlap) {
+    } else if (tried.site.family == FaultFamily::overlap) {
         lane.kind = Lane::Kind::overlaps;
     } else {
         lane.fault = fault.name;

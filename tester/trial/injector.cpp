@@ -321,9 +321,8 @@ void Injector::release_request() {
         // The sender has timed out and must send it again. A mail has no idempotency key, so the
         // copy would be the doing of the hold, and no race.
         const bool has_timed_out = connection != nullptr && connection->has_left;
-        if (has_timed_out && connection->server->name() == "SMTP")
-            trial_.gate.cut(held.connection);
-        else if (has_timed_out && trial_.plan.has(Fault::requests_overlap))
+        if (has_timed_out && connection->server->name() == "SMTP") trial_.gate.cut(held.connection);
+        if (has_timed_out && trial_.plan.has(Fault::requests_overlap))
             timeline_.log(Event::Kind::other_fault, worker.name, held.message, given_up_event);
         if (held.is_replaced) {
             timeline_.log(Event::Kind::other_fault, worker.name, 0, "gets SIGTERM");

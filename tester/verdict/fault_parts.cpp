@@ -63,9 +63,12 @@ bool has_timed_out_in_hold(const Record& record) {
 /// The fault that has come on top of the second request, if any.
 std::optional<Fault> single_fault_in(const TrialPlan& plan, const Record& record) {
     if (plan.has(Fault::backlog)) return plan.fault.value().cause;
-    // The held request is executed in the end, and its sender no longer waits for the reply.
+    // The held request is executed in the end, and its sender no longer waits for the reply. A mail
+    // is dropped then.
     if (plan.has(Fault::requests_overlap) && has_timed_out_in_hold(record))
-        return Fault::answer_lost;
+        return has_given_up_request(record) && server_of(plan.fault.value().at, record) == "SMTP"
+                   ? Fault::request_lost
+                   : Fault::answer_lost;
     return {};
 }
 

@@ -82,6 +82,19 @@ TEST_F(Windows, OfAnErrorOutsideTheGapAreAnotherFinding) {
                 ElementsAre("gap A-B LOST x", "error C-D LOST x"));
 }
 
+TEST_F(Windows, OfASwallowedErrorStayApartFromARepeat) {
+    EXPECT_THAT(findings_in({trial(job, 1, {twice("x")}), trial(job, 2, {twice("x")}),
+                             trial(job, 1, {lost("y")}, Fault::request_lost),
+                             trial(job, 1, {twice("x")}, Fault::answer_lost)}),
+                testing::SizeIs(2));
+}
+
+TEST_F(Windows, OfAHoldThatTimesOutAreNoRace) {
+    Tried held = trial(job, 1, {lost("x")}, Fault::requests_overlap);
+    held.site.family = held.breaches.front().site.family = FaultFamily::error;
+    EXPECT_THAT(findings_in({held}), ElementsAre("error A-B LOST x"));
+}
+
 TEST_F(Windows, OfASenderJoinTheConsumerThatRepeatsItsWork) {
     const auto relay = course_of("relay", {"publish", "mark"});
     EXPECT_THAT(findings_in({trial(relay, 1, {twice("x")}), trial(job, 2, {twice("x")}),
@@ -140,6 +153,10 @@ TEST(Limits, AreLeftOutIfAShorterOutageDoesHarm) {
                     outage(Fault::long_outage, "HTTP", {lost("x")})};
 
     EXPECT_THAT(limits_in(result), UnorderedElementsAre(testing::Field(&Limit::fault, "HTTP")));
+
+    result.tried = {outage(Fault::lasting_outage, "HTTP", {lost("x")}),
+                    outage(Fault::request_lost, "HTTP", {lost("x")})};
+    EXPECT_THAT(limits_in(result), testing::IsEmpty());
 }
 
 }  // namespace windows_test

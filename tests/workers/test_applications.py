@@ -112,10 +112,11 @@ class Essentials(WithApplication):
         api = ("--service", f"api: env DATABASE_URL={url} python3 shop.py api")
         texts = [
             "4 steps in api; adds 1 row to orders, 1 row to outbox and 1 row to requests",
-            "HALF DONE api commits INSERT orders and INSERT outbox in two transactions",
+            "HALF DONE A (gap): a failed request can lack writes to requests and outbox",
             "damage the request fails and leaves changes in orders",
-            "api is killed after its INSERT orders, and before its INSERT requests shop.py:",
-            "missing in outbox: order_id=<new orders> missing in requests",
+            "if api stops after INSERT orders and before INSERT requests shop.py:",
+            "missing in outbox: order_id=<new orders>",
+            "INSERT orders must be committed together with INSERT requests",
         ]
         self.gives(1, texts, *api, "--postgres", secret_url, *SHOP_REQUEST, *only("killed-before"))
         count = subprocess.check_output([*psql, url, "--command", "select count(*) from orders"], text=True)

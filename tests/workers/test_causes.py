@@ -96,7 +96,7 @@ WINDOWS = {
     "no-reconnect": ("stall", "the start", "basic.ack orders"),
     "no-takeover": ("gap", "UPDATE jobs (state)", "COMMIT (invoices, jobs)"),
     "exit-during-job": ("gap", "LPOP jobs", "COMMIT (invoices)"),
-    "recovery-at-start": ("stall", "UPDATE outbox (worker)", "DELETE outbox"),
+    "recovery-at-start": ("stall", "POST /shipments", "DELETE outbox"),
     "schedule-in-each-replica": (),
     "schedule-lost-at-restart": (),
     "schedule-added-at-each-start": (),

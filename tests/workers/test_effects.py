@@ -61,7 +61,7 @@ class Essentials(WithRows):
 
     def test_customer_id_is_no_key(self):
         arguments = ("--first", *ONE, *KILLS, *consumer("pays_with_a_field", "customer_id"))
-        self.gives(1, ["TWICE", "repeats POST /payments"], *arguments)
+        self.gives(1, ["TWICE", "the calls 'POST /payments' can be repeated"], *arguments)
 
 
 class Writes(WithRows):

@@ -24,8 +24,8 @@ class Essentials(WithApplication):
         accept = ("--accept", "accept.txt")
         self.gives(1, ["new in POST /charges: order={key}"], *application("saga", "failed"), *accept)
         text = (self.folder / "accept.txt").read_text()
-        self.assertEqual(text.count("\nfinding "), 1)
-        self.assertIn("\n  with  extra in POST /refunds\n", text)
+        self.assertEqual(text.count("\nwindow "), 1)
+        self.assertIn(' with "POST /refunds" ', text)
         self.gives(0, ["1 trial, accepted"], *application("saga", "failed"), *accept)
         self.finds({"LOST"}, *application("saga_without_refund", "failed"), *accept)
 

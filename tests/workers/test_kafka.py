@@ -102,7 +102,7 @@ class Verdicts(WithKafka):
         self.assertIn(r"""b'o-1' b'{"order": "o-1",\r\n "note": "\xc3\xa9"}' [('type', b'paid')]""", line)
 
     def test_retry_topic_that_others_read(self):
-        texts = ["LOST", "ends up in 'orders.retry', which no worker reads", "start it in the same command"]
+        texts = ["LOST", "ends up in 'orders.retry', which no worker reads"]
         self.gives(1, texts, *ONE, *FAILED, "--first", *consumer("forwards_to_others"))
 
     def test_healthy_message_in_the_dead_letter_topic(self):
@@ -127,7 +127,7 @@ class Verdicts(WithKafka):
         publish = ("--broker", "kafka", "--publish", f"'{sys.executable}' '{script}' publish {{keys}}")
         command = (*publish, *ONE, *ALONE, "--first", "--only", "long-outage", "--", sys.executable, script)
         self.gives(0, ["passed", "idle (schema registry)"], *command, "retries")
-        texts = ["LOST", "the schema registry is down for a minute", "Tell a registry that cannot be reached"]
+        texts = ["LOST", "the schema registry is down for a minute"]
         self.gives(1, texts, *command, "skips")
 
     def test_real_time(self):

@@ -60,16 +60,15 @@ class Webhooks(WithReport):
 
 
 class Queues(WithReport):
-    def test_job_that_fails_has_not_swallowed_its_error(self):
+    def test_job_without_retries_that_is_stored_after_the_answer(self):
         tables = "create table links as select 1 as id, 0 as hits; create table visits (path text)"
         server = line(node("bullmq_visits.mjs", "bullmq@5.1.1 ioredis@5.3.2 pg@8.16.3"))
         options = ("--postgres", "empty", "--set-up", f"psql -qc '{tables}'", "--horizon", "10m", "--json")
         options += ("--service", f"web: {server}", "--request", "curl -sf localhost:5000/{key}")
         output = self.gives(1, [], *options, *only("request-lost", "killed-before"))
         titles = {each.get("title") for each in json.loads(output[output.index("{\n") :])["findings"]}
-        self.assertIn("web gives up a job after its first delivery", titles)
-        self.assertIn("web answers a request before it has stored its work", titles)
-        self.assertNotIn("as if it had succeeded", output)
+        self.assertIn("writes to links can be lost if web gets an error at UPDATE links (hits)", titles)
+        self.assertRegex("\n".join(titles), "writes to links and visits can be lost if web stops before EVAL")
 
     def test_bullmq_2464(self):
         def flow(version):

@@ -116,7 +116,7 @@ class Workers(WithSecrets):
 
     def test_a_secret_that_is_a_word_of_the_reports_changes_nothing_else(self):
         words = {"PGPASSWORD": "message", "API_TOKEN": "function", "PIN_SECRET": "100000"}
-        self.gives(1, ["TWICE", "same message"], *WORKER, **words)
+        self.gives(1, ["TWICE", "an older message"], *WORKER, **words)
         self.assertIn("function", (self.folder / "out/twice-o-1/report.html").read_text())
         self.assertNotIn("{secret-PGPASSWORD}", (self.folder / "out/twice-o-1.json").read_text())
 

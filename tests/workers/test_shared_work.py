@@ -54,8 +54,8 @@ class Publisher(Compared):
     def test_one_process_serves_all_faults_with_fresh_times(self):
         options = (*BREAKS, "--only", "short-outage", *queue("right", "deadline", "2"))
         publishers, workers = self.count_processes(*options)
-        # Three of them are for the baselines.
-        self.assertEqual((publishers, workers), (4, 2))
+        # Three of them are for the baselines, and one is for the source lines.
+        self.assertEqual((publishers, workers), (5, 3))
         publishers, workers = self.count_processes("--exhaustive", *options)
         self.assertGreater(publishers, 10)
         self.assertGreater(workers, 2)

@@ -205,7 +205,7 @@ class RightBlame(WithOneWorker):
         self.assertNotIn("--topic", output)
 
     def test_new_group_at_each_start(self):
-        texts = ["LOST", "a worker starts in another consumer group, which skips it", "fixed group.id"]
+        texts = ["LOST", "a worker starts in another consumer group, which skips it", "did not exist before"]
         self.gives(1, texts, "--broker", "kafka", "--first", *KILLED_BEFORE, *consumer("takes_a_new_group"))
 
     def test_refused_database_shows_no_password(self):

@@ -116,7 +116,7 @@ class NoUntruePass(InAFolder):
 
     def test_advice_names_the_call_without_a_key(self):
         worker = stream_worker("mails", "percent")
-        self.expect(1, "Send an Idempotency-Key header with POST /mail", *ONE, *KILLED_BEFORE, *worker)
+        self.expect(1, "It must be safe to repeat the calls 'POST /mail'.", *ONE, *KILLED_BEFORE, *worker)
 
     def test_call_that_names_no_message(self):
         worker = stream_worker("mails", "hashed")

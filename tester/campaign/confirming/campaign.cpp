@@ -562,6 +562,8 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
                 .server = server_of(faults_of(trial).back().at, record),
                 .limit = limit_of(record, plan_.expected),
                 .operation = record.application ? record.application->operation : ""};
+    for (const Event& event : record.events)
+        if (event.fault == faults_of(trial).back().injected()) tried.sentence = event.sentence;
     if (record.only_measures() && judge(record, plan_.expected).empty()) return tried;
     if (record.ending == Record::Ending::undecided) {
         tried.outcome = Outcome::undecided;

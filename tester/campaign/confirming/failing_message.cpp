@@ -43,7 +43,7 @@ std::pair<RowState, std::string> fate_of(const Record& record, const Step& step)
                 fmt::format("{}, {}", after, difference_text(result.differences.front()))};
     if (!record.effects.contains(step.message))
         return {RowState::allowed, "it is gone without a record " + after};
-    return {RowState::not_tested, "it is done all the same " + after};
+    return {RowState::not_tested, "it has an effect all the same " + after};
 }
 
 }  // namespace

@@ -88,9 +88,16 @@ std::vector<Limit> limits_in(const CampaignResult& result) {
         result.tried, [&](const Tried& each) { return !each.limit && is_deaf(each); });
     // One trial measures an outage at one step. A shorter one may do harm at another.
     const auto is_contradicted = [&](const Tried& measured) {
+        const auto is_measured = [&](const Breach& each) {
+            return std::ranges::contains(measured.breaches, each.promise, &Breach::promise);
+        };
         return measured.fault.fault == Fault::lasting_outage && measured.limit->seconds >= 1.0 &&
                std::ranges::any_of(result.tried, [&](const Tried& each) {
                    const Fault fault = each.fault.fault;
+                   // A lost request is the shortest outage.
+                   if (fault == Fault::request_lost && each.then.empty())
+                       return each.fault.at == measured.fault.at &&
+                              std::ranges::any_of(each.breaches, is_measured);
                    return (fault == Fault::short_outage || fault == Fault::long_outage) &&
                           each.server == measured.server && !each.breaches.empty() &&
                           *measured.limit->seconds >=
