@@ -204,14 +204,14 @@ std::string row_html(const EffectLine& line, const std::string& link) {
                     marks, markup_text(line.outcome));
     const std::string_view in_window = line.bugs.empty() ? "" : " in_window";
     if (line.row.events.empty() && link.empty())
-        return fmt::format("<div class=\"effect{}\"><div class=\"cells\">{}</div></div>\n",
+        return fmt::format("<div class=\"effect{}\"><div class=\"effect_row\">{}</div></div>\n",
                            in_window, cells);
     std::string events;
     for (const std::string& event : line.row.events) events += markup_text(event) + "\n";
     if (!events.empty())
         events = fmt::format("<pre class=\"lines\" tabindex=\"0\">{}</pre>\n", events);
     return fmt::format(
-        "<details class=\"effect{}\"><summary class=\"cells\">{}</summary>\n{}{}</details>\n",
+        "<details class=\"effect{}\"><summary class=\"effect_row\">{}</summary>\n{}{}</details>\n",
         in_window, cells, events, link);
 }
 
@@ -256,7 +256,7 @@ std::string effects_html(const tester::CampaignResult& result, const std::vector
         if (const std::string& operation = lines.front().row.course->operation; !operation.empty())
             html += fmt::format("<h3>{}</h3>\n", markup_text(operation));
         html += fmt::format(
-            "<div class=\"effects\">\n<div class=\"cells soft\"><span>effect, in order</span>"
+            "<div class=\"effects\">\n<div class=\"effect_row soft\"><span>effect, in order</span>"
             "<span>source line</span><span>{}</span></div>\n",
             kill_heading);
         for (const EffectLine& line : lines) {

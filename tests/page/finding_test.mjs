@@ -56,7 +56,7 @@ async function check_effects(browser, width) {
     const name = "cause-key-before-work";
     review(name);
     const tab = await browser.open(pathToFileURL(resolve(folder, name, "report.html")).href, {width, height: 1400});
-    const rows = await boxes(tab, ".effect.in_window .cells > *");
+    const rows = await boxes(tab, ".effect.in_window .effect_row > *");
     assert.deepEqual([rows[0].text, rows[2].text], ["INSERT seen", "A LOST payments"]);
     const is_open = () => tab.value(`document.querySelector(".effect.in_window pre").checkVisibility()`);
     assert.equal(await is_open(), false);
@@ -64,8 +64,11 @@ async function check_effects(browser, width) {
     assert.equal(await is_open(), true);
     assert.match((await boxes(tab, ".effect.in_window pre"))[0].text, /killed before: INSERT payments/);
     writeFileSync(resolve(folder, `effects-${width}.png`), await tab.screenshot());
-    const cut = (await boxes(tab, ".effects .cells > *, .found")).filter((each) => each.right > width);
+    const cut = (await boxes(tab, ".effect_row > *, .found")).filter((each) => each.right > width);
     assert.deepEqual(cut, [], `at ${width} px`);
+    const overflowing = await tab.value(`[...document.querySelectorAll(".effect_row")]
+        .filter((row) => row.scrollHeight > row.clientHeight).map((row) => row.textContent)`);
+    assert.deepEqual(overflowing, [], `at ${width} px`);
 }
 
 const browser = await Browser.start(program);
