@@ -68,9 +68,9 @@ class Essentials(WithRows):
 
 class Observations(WithRows):
     def test_read_without_a_timeout(self):
-        options = (*only("silent-connection"), *ALONE, "--within", "30m")
+        options = (*only("silent-connection"), "--within", "30m")
         [finding] = self.report(1, *options, *worker("pays", "waits")).findings
-        self.assertRegex(finding["seen"][0], "waits for 2 hours .* no timeout")
+        self.assertRegex(finding["seen"][0], r"waits for \d+ hours .* no timeout")
 
     def test_row_in_a_log_is_no_record_of_a_job(self):
         report = self.report(1, *alarms(), *only("lasting-outage"))

@@ -59,7 +59,9 @@ def relay():
 
 
 def consume(handle):
-    store = redis.Redis.from_url(os.environ["REDIS_URL"], decode_responses=True, socket_timeout=None)
+    store = redis.Redis.from_url(
+        os.environ["REDIS_URL"], decode_responses=True, socket_timeout=None, socket_keepalive=False
+    )
     with contextlib.suppress(redis.ResponseError):
         store.xgroup_create("orders", "billing", id="0", mkstream=True)
     while True:
