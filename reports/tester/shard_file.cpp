@@ -75,6 +75,7 @@ void members(auto& io, tester::Harm& harm) {
 
 /// The file of texts has each course once, and the merge links a site to it by its key.
 void members(auto& io, tester::FaultSite& site) {
+    // NOLINTNEXTLINE(misc-const-correctness): a reader fills it.
     std::string key = site.course ? site.course->key : "";
     io("course", key);
     if (!site.course && !key.empty()) site.course = std::make_shared<tester::Course>(key);
@@ -225,6 +226,7 @@ void members(auto& io, StepLine& entry) {
 
 void members(auto& io, tester::Sources& sources) {
     std::vector<StepLine> lines;
+    lines.reserve(sources.lines.size());
     for (const auto& [step, line] : sources.lines) lines.push_back({step, {.origin = line}});
     io("lines", lines);
     for (const auto& [step, line] : lines) sources.lines[step] = line.origin;

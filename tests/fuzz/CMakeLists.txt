@@ -46,7 +46,8 @@ instrument(sqs model/sqs/wire/*.cpp)
 instrument(trace reports/trace/trace_reader.cpp reports/trace/trace_file.cpp reports/trace/older_traces.cpp)
 instrument(workers tester/topology/case.cpp tester/topology/option_values.cpp tester/messages/decoding.cpp
     tester/checks/known.cpp tester/checks/accepted_endings.cpp tester/checks/accepted_findings.cpp
-    tester/checks/accept_line.cpp tester/checks/fault_pattern.cpp tester/messages/statements.cpp)
+    tester/checks/accepted_windows.cpp tester/checks/accept_line.cpp tester/checks/fault_pattern.cpp
+    tester/messages/statements.cpp)
 
 file(GLOB_RECURSE release_libraries CONFIGURE_DEPENDS ${root}build/release/libredeliver_*.a)
 list(JOIN release_libraries , release_libraries)

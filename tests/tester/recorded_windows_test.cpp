@@ -42,6 +42,7 @@ TEST(RecordedWindows, LieAroundTheirBugsAndFitInTwelveLines) {
         const StoredRun run = read_evidence_file(in_corpus(name + ".jsonl.gz"));
         const CampaignResult result = review(run, {}).campaign.value();
         std::vector<reports::FindingReport> reported;
+        reported.reserve(result.findings.size());
         for (const Finding& each : result.findings) reported.push_back(reports::in_words(each));
         std::set<std::string> found;
         for (const reports::Bug& bug : reports::bugs_of(reported)) {

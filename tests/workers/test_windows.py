@@ -9,7 +9,8 @@ from test_questions import WithReview
 from test_verdicts import HERE, ONE
 
 PROGRAMS = "windows/programs.py"
-SCHEMA = """create table alarms (name text primary key, done timestamptz); create table checks (name text unique);
+SCHEMA = """create table alarms (name text primary key, done timestamptz);
+create table checks (name text unique);
 create table notices (name text, channel text); create table error_log (name text);
 create table archive (name text)"""
 KILLS = only("killed-before")
