@@ -95,7 +95,7 @@ private:
         if (!rest_.starts_with('"') || !(text >> std::quoted(found)))
             refuse("a name in double quotes");
         rest_ = sim::trimmed(rest_.substr(static_cast<std::size_t>(text.tellg())));
-        return found;
+        return on_one_line(found);
     }
 
     [[noreturn]] void refuse(std::string_view expected) const {
