@@ -31,13 +31,15 @@ try {
     assert.deepEqual(await texts("x"), [], "no text becomes an element");
 
     const links = await tab.value(`[...document.querySelectorAll(".grid a, a.button")].map((a) => a.href)`);
-    assert.equal(links.length, 2);
-    for (const link of links) {
+    assert.equal(new Set(links).size, 2);
+    for (const link of new Set(links)) {
         await tab.load(link);
         await tab.settle();
         assert.deepEqual(await texts("x"), [], "no text becomes an element");
         assert.doesNotMatch((await texts("#page"))[0], /undefined|NaN|0000000000000000|\bseed\b|O-1/);
-        assert.match((await texts("#prevented"))[0], /not tested.*an id that every copy of the message has/);
+        // A row's trial belongs to no finding, so it has no requirement.
+        if (link.endsWith("/report.html"))
+            assert.match((await texts("#prevented"))[0], /It must be safe to repeat the work/);
 
         const steps = await tab.value("page.trial.steps");
         const lines = steps.map(({what, how}) => `${what} ${how}`).join("\n");

@@ -90,8 +90,8 @@ class Endings(WithApplication):
 
     def test_job_in_two_replicas_is_twice_without_a_fault(self):
         cron = (*service("cron", "ending_service.py", "60"), "--replicas", "cron=2")
-        finding = "TWICE invoices has 2 new rows in place of 1 when without any fault"
-        self.gives(1, [finding], *application("order", "paused"), *cron)
+        finding = "TWICE A: invoices has 2 new rows in place of 1"
+        self.gives(1, [finding, "when without any fault"], *application("order", "paused"), *cron)
 
     def test_data_is_judged_after_an_exit(self):
         self.finds({"ENDED", "HALF DONE"}, *application("exits", "request-lost"))
@@ -111,8 +111,8 @@ class Endings(WithApplication):
             "select * from nowhere",
         )
         self.gives(64, ["the --prepare command failed: exit code 3"], *options, "--prepare", "exit 3")
-        finding = "CHECK the check 'false' fails with exit code 1 when without any fault"
-        self.gives(1, [finding], *options, "--check", "false")
+        finding = "CHECK A: the check 'false' fails with exit code 1"
+        self.gives(1, [finding, "when without any fault"], *options, "--check", "false")
 
 
 class NoSilentPass(WithApplication):
@@ -120,7 +120,7 @@ class NoSilentPass(WithApplication):
         self.assertIn(text, self.finds({kind}, *options)[kind]["damage"])
 
     def test_no_name_hides_a_row_or_a_link(self):
-        self.gives(1, ["TWICE deliveries has 2 new rows"], *application("two_deliveries", "paused"))
+        self.gives(1, ["TWICE A: deliveries has 2 new rows"], *application("two_deliveries", "paused"))
         self.shows(
             "DIFFERENT", "the id of the new row in deliveries", *application("stale_link", "request-lost")
         )
