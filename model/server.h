@@ -53,6 +53,8 @@ struct ConsumerGroups {
     /// The groups that subscribe to the topic to which `redeliver test` publishes. The value is
     /// true if the group has members.
     std::map<std::string, bool> subscribers = {};
+    /// True if a member has lost a partition in a rebalance since `Server::next_trial`.
+    bool has_moved_partition = false;
     /// The shortest session timeout that any member has asked for so far, and at most 45 s.
     std::chrono::milliseconds session_timeout{0};
     /// The longest time for processing one batch (max.poll.interval.ms) that any member has asked
@@ -87,6 +89,13 @@ inline constexpr std::chrono::seconds horizon_with_heartbeats = std::chrono::min
 
 /// Linux closes a connection whose data stays unacknowledged for this long (`tcp_retries2`).
 inline constexpr std::chrono::seconds tcp_retransmission_timeout{925};
+
+/// A server has taken a message back from a client that did not settle it in time.
+struct Takeback {
+    /// The port that identifies the client.
+    std::uint16_t port = 0;
+    std::chrono::milliseconds held_for{0};
+};
 
 /// How a connection starts to use TLS. A `Server` sees only the decrypted bytes.
 enum class TlsStart : std::uint8_t {
@@ -220,6 +229,10 @@ public:
     /// Makes the server time out the process with this port, as if it had missed its heartbeats. A
     /// server without heartbeats does nothing.
     virtual void time_out_client(std::uint16_t /*port*/) {}
+    /// Makes the next rebalance give the partitions of the process with this port to another.
+    virtual void move_partitions_of(std::uint16_t /*port*/) {}
+    /// Those since the last call. Only a server on which a held message blocks its client has any.
+    virtual std::vector<Takeback> new_takebacks() { return {}; }
 
     // Access to the server's data.
 

@@ -153,8 +153,8 @@ struct WorkerFault {
     bool is_default = true;
 };
 
-/// A fault for any broker: its connections drop all traffic but stay open. Pass true for
-/// `is_default` only if the broker's clients have heartbeats or timeouts by default.
+/// A fault for any broker: its connections drop all traffic but stay open. It is always tried while
+/// the workers are idle. Pass true for `is_default` to try it at every step too.
 constexpr WorkerFault silent_connection(bool is_default) {
     return {.name = "silent connection",
             .sentence = "the connections to the broker go silent {}",

@@ -42,6 +42,7 @@ add_folder_library(kafka
 # No part of the layer `model`: only bridge/ and tester/ link it.
 add_folder_library(kafka_wire
     NO_ENGINE
+        wire/assignments.cpp
         wire/batch.cpp
         wire/bytes.cpp
         wire/cluster_requests.cpp

@@ -39,6 +39,7 @@ inline constexpr WorkerFault joined = {
         [](FaultControls& controls) {
             // Members learn of a rebalance from a heartbeat, which comes every 3 s by default.
             controls.hold_request(std::chrono::seconds{4});
+            controls.server().move_partitions_of(controls.port());
             controls.add_replica();
         },
     .site = WorkerFault::Site::consumer_step,

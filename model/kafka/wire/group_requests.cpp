@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "model/kafka/wire/assignments.h"
 #include "model/kafka/wire/handlers.h"
 #include "sim/ascii.h"
 
@@ -172,6 +173,7 @@ void sync_group(const Call& call, RequestId id) {
     SyncGroup sync{.member = classic_member_in(call.body)};
     for (const Value& entry : call.body["Assignments"].items())
         sync.assignments.push_back({entry["MemberId"].text(), entry["Assignment"].text()});
+    hand_over(call.node, sync);
     call.node.groups.sync(id, sync, call.node.now());
 }
 

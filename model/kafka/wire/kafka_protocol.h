@@ -73,6 +73,9 @@ public:
     void time_out_client(std::uint16_t port) override {
         if (has_consumers_) end_sessions(port);
     }
+    void move_partitions_of(std::uint16_t port) override {
+        memberships_.plan_handovers(node(), port);
+    }
     // `reset` drops all data. `next_trial` keeps the logs: see TrialRecords.
     void reset() override;
     std::vector<std::uint16_t> usual_ports() const override { return {9092}; }

@@ -2,43 +2,9 @@
 
 #include <algorithm>
 
-#include "model/kafka/wire/bytes.h"
+#include "model/kafka/wire/assignments.h"
 
 namespace redeliver::model::kafka::wire {
-namespace {
-
-/// Decodes the topics of a classic member's subscription, which come first in every version of the
-/// format. Returns none if the bytes do not parse, as for a group that is not a consumer group.
-std::vector<std::string> topics_in(std::string_view subscription) try {
-    ByteReader in(subscription);
-    in.integer(2);
-    std::vector<std::string> topics;
-    for (std::int64_t left = in.integer(4); left > 0; --left)
-        topics.emplace_back(in.take(in.integer(2)));
-    std::erase_if(topics, [](const std::string& name) { return !is_valid_topic_name(name); });
-    return topics;
-} catch (const Malformed&) {
-    return {};
-}
-
-/// Decodes a classic member's assignment. Bytes that do not parse mean no partitions: kafkajs sends
-/// an empty assignment for a member that has none.
-std::set<TopicPartition> partitions_in(Node& node, std::string_view assignment) try {
-    ByteReader in(assignment);
-    in.integer(2);
-    std::set<TopicPartition> partitions;
-    for (std::int64_t topics = in.integer(4); topics > 0; --topics) {
-        const std::string topic(in.take(in.integer(2)));
-        for (std::int64_t left = in.integer(4); left > 0; --left)
-            if (const auto found = node.locate(topic, static_cast<std::int32_t>(in.integer(4))))
-                partitions.insert(*found);
-    }
-    return partitions;
-} catch (const Malformed&) {
-    return {};
-}
-
-}  // namespace
 
 void Memberships::reset() {
     members_.clear();
@@ -80,6 +46,8 @@ void Memberships::update(Node& node, std::uint16_t port) {
                 member.topics = details.topics;
                 member.owned = {each.partitions.begin(), each.partitions.end()};
             }
+            has_moved_partition_ |=
+                before.contains(key) && !std::ranges::includes(member.owned, before[key].owned);
             if (!std::exchange(has_seen_member_, true)) {
                 subscriptions_.clear();
                 assigned_.clear();
@@ -109,6 +77,17 @@ void Memberships::end_sessions(Node& node, std::uint16_t port) {
         if (member.port == port) node.groups.expel(key.first, key.second, node.now());
     assigned_.erase(port);
     update(node, 0);
+}
+
+void Memberships::plan_handovers(Node& node, std::uint16_t port) const {
+    for (const auto& [key, member] : members_)
+        if (member.port == port && !member.owned.empty())
+            node.group_details[key.first].handover = {key.second, member.owned};
+}
+
+void Memberships::forget_handovers(Node& node) {
+    has_moved_partition_ = false;
+    for (auto& [name, details] : node.group_details) details.handover.reset();
 }
 
 std::vector<std::pair<GroupMember, TopicPartition>> Memberships::committers(

@@ -42,6 +42,10 @@ public:
     /// count for `is_balanced`.
     bool note_fetch(Node& node, std::uint16_t port, TopicPartition partition, bool is_new);
     void end_sessions(Node& node, std::uint16_t port);
+    /// See `Server::move_partitions_of` and `ConsumerGroups::has_moved_partition`.
+    void plan_handovers(Node& node, std::uint16_t port) const;
+    bool has_moved_partition() const { return has_moved_partition_; }
+    void forget_handovers(Node& node);
     /// The partitions that the worker at `port` owns, each with the member that may commit for it.
     /// Without a port, lists the partitions of all workers. Manually assigned partitions are left
     /// out until a worker has fetched or committed offsets.
@@ -86,6 +90,7 @@ private:
     /// The partitions that each manually assigning worker has fetched, by the worker's port.
     std::map<std::uint16_t, std::set<TopicPartition>> assigned_;
     bool has_seen_member_ = false;
+    bool has_moved_partition_ = false;
     std::uint64_t fetch_count_ = 0;
     std::string last_offsets_group_;
 };

@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -77,6 +78,13 @@ struct GroupDetails {
         std::optional<std::string> rack = {};
         std::vector<std::string> topics = {};
     };
+    /// A member that must give up its partitions in the next rebalance. See `hand_over`.
+    struct Handover {
+        std::string member = {};
+        std::set<TopicPartition> partitions = {};
+        bool is_revoked = false;
+    };
+    std::optional<Handover> handover = {};
     std::string protocol_type = {};
     std::string protocol = {};  ///< The assignor.
     std::map<std::string, Member> members = {};

@@ -288,6 +288,7 @@ ServerBacklog KafkaProtocol::backlog() {
     ConsumerGroups groups = {.members = memberships_.ports(),
                              .is_balanced = memberships_.is_balanced(node()),
                              .unfetched = memberships_.unfetched_partition(node()),
+                             .has_moved_partition = memberships_.has_moved_partition(),
                              .session_timeout = session_timeout_,
                              .poll_interval = poll_interval_};
     if (const auto read = source())
@@ -346,6 +347,7 @@ void KafkaProtocol::next_trial() {
     // Commit everything, for two reasons. A group in production has committed offsets, whatever its
     // auto.offset.reset. And a failed last commit must not bring old messages into the next trial.
     memberships_.commit_everything(node());
+    memberships_.forget_handovers(node());
     records_.next_trial(node());
     key_numbers_.clear();
     ++version_;

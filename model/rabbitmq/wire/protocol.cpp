@@ -78,6 +78,7 @@ void RabbitmqProtocol::serve_abandoned() {
 
 void RabbitmqProtocol::next_trial() {
     unrouted_.clear();
+    server_.new_takebacks();
     server_.reset_heartbeat_timeouts();
     for (Connection* const connection : std::exchange(abandoned_, {})) server_.close(*connection);
     finish_change();

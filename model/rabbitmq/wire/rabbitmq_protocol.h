@@ -32,6 +32,7 @@ public:
     void close(ConnectionId connection) override;
     void abandon(ConnectionId connection) override;
     void time_out_client(std::uint16_t port) override;
+    std::vector<Takeback> new_takebacks() override { return server_.new_takebacks(); }
 
     Inbox* inbox() override { return this; }
     DeliveryStyle style() const override {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <utility>
+
 #include "model/rabbitmq/core/node.h"
 #include "model/rabbitmq/wire/definitions.h"
 #include "model/rabbitmq/wire/frames.h"
@@ -123,6 +125,7 @@ public:
     const WorkQueues& work_queues() const { return work_queues_; }
     std::vector<std::string> notes() const;
     const std::vector<std::string>& refusals() const { return refusals_; }
+    std::vector<Takeback> new_takebacks() { return std::exchange(takebacks_, {}); }
 
 private:
     bool has_client_time() const {
@@ -175,6 +178,7 @@ private:
     WorkQueues work_queues_{options_.has_own_publishers};
     std::set<std::string> notes_;
     std::vector<std::string> refusals_;
+    std::vector<Takeback> takebacks_;
 };
 
 }  // namespace redeliver::model::rabbitmq::wire

@@ -221,10 +221,14 @@ void Server::send_cancel(ChannelId channel, const std::string& tag) {
 
 std::vector<Event> Server::flush() {
     for (const Notice& notice : node_.take_notices()) {
-        if (notice.kind == Notice::Kind::timed_out)
-            time_out(notice.channel, notice.timeout);
-        else
+        if (notice.kind != Notice::Kind::timed_out) {
             send_cancel(notice.channel, notice.consumer_tag);
+            continue;
+        }
+        if (options_.is_test)
+            takebacks_.push_back({connection_of(notice.channel).port,
+                                  std::chrono::floor<std::chrono::milliseconds>(notice.timeout)});
+        time_out(notice.channel, notice.timeout);
     }
     // Repeat until nothing is delivered. A delivery can move an expired message to the head of its
     // queue, and its dead letter can go to a queue that this loop has already passed.
