@@ -20,7 +20,8 @@ class ScriptedJob final : public TrialHost {
 public:
     static Setup two_services() {
         return {.messages = 1,
-                .services = {"api: sleep 600", "worker: sleep 600"},
+                // A long sleep would be a timer that appears at some moment after the start.
+                .services = {"api: tail -f /dev/null", "worker: tail -f /dev/null"},
                 .requests = {"true {key}"}};
     }
     /// The one write of a right request.
