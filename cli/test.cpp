@@ -270,8 +270,8 @@ private:
             *options_.accepted));
         if (!all.answers().empty())
             words_.notes.push_back(
-                fmt::format("{} also has a yes for every question, so read it: those that hide the "
-                            "most are commented out",
+                fmt::format("{} also has a yes for every question, so read it: a yes that is "
+                            "commented out could hide much, and counts only once you remove its #",
                             *options_.accepted));
     }
 

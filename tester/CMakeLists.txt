@@ -20,6 +20,7 @@ add_folder_library(tester
         campaign/operation_runs.cpp
         campaign/planning/backlog_plan.cpp
         campaign/planning/baseline.cpp
+        campaign/planning/branch_plan.cpp
         campaign/planning/effect_plan.cpp
         campaign/planning/job_plans.cpp
         campaign/planning/limit_plans.cpp
@@ -311,10 +312,12 @@ add_folder_library(tester
         trial/requests.cpp
         trial/requeue_loop.cpp
         trial/rollout.cpp
+        trial/routine_rounds.cpp
         trial/server_set.cpp
         trial/shared_publisher.cpp
         trial/silent_sockets.cpp
         trial/stale_maps.cpp
+        trial/stalls.cpp
         trial/start_log.cpp
         trial/steps.cpp
         trial/supervisor.cpp

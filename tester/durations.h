@@ -159,6 +159,12 @@ inline constexpr Milliseconds lock_suspicion = 50ms;
 inline constexpr Milliseconds lock_check = 250ms;
 /// A worker gets SIGCONT when the reply to its request is there, or after this long.
 inline constexpr Milliseconds resume_reply = 200ms;
+/// A process that holds work or takes none for longer has stalled, unless its own timer ends that.
+inline constexpr Milliseconds longest_stall = 15min;
+/// Linux's keepalive begins after this long. A shorter time is the program's own timer.
+inline constexpr Milliseconds system_keepalive = 2h;
+/// RabbitMQ then takes back a message that its consumer has not settled.
+inline constexpr Milliseconds consumer_timeout = 30min;
 /// A worker gets this long to recover once TCP has given up its silent connection.
 inline constexpr Milliseconds after_tcp_timeout = 1min;
 /// Outlasts the 5 s after which Kafka's clients commit by default.
@@ -332,6 +338,8 @@ inline constexpr Milliseconds both_replicas = 1s;
 /// for one.
 inline constexpr Milliseconds least_delay = 2s;
 inline constexpr Milliseconds least_polled_delay = 90s;
+/// Work that waits for this long gets an `idle break` in the middle of its wait.
+inline constexpr Milliseconds long_wait = 20s;
 /// The fetch of a `backlog` is held until the other services have been quiet for a moment. The
 /// limit stays below the usual socket timeouts.
 inline constexpr Milliseconds backlog_quiet = 100ms;

@@ -10,7 +10,7 @@ import {Redis} from "ioredis";
 
 const isIdempotent = process.argv[2] !== "wrong";
 const consumer = randomUUID();
-const redis = new Redis(process.env.REDIS_URL);
+const redis = new Redis(process.env.REDIS_URL, {socketTimeout: 10_000});
 redis.on("error", (error) => console.error(error.message));
 
 async function charge(order) {

@@ -14,7 +14,7 @@ import redis  # type: ignore[import-not-found,unused-ignore]
 
 IS_IDEMPOTENT = sys.argv[1:] != ["wrong"]
 CONSUMER = str(uuid.uuid4())
-client: Any = redis.Redis.from_url(os.environ["REDIS_URL"], decode_responses=True)
+client: Any = redis.Redis.from_url(os.environ["REDIS_URL"], decode_responses=True, socket_timeout=10)
 
 
 def charge(order: str) -> None:

@@ -121,6 +121,18 @@ std::string consequence_of(const tester::Finding& finding) {
             !evidence_of(record).empty();
         return may_come_later ? fmt::format("{} (checked{})", data, evidence_of(record)) : data;
     }
+    if (promise == Promise::none_deaf && record.deaf.front().lasted.count() > 0)
+        return fmt::format(
+            "{} is alive, but takes no work for {}, and goes on only when its silent connection is "
+            "reset",
+            record.deaf.front().name, tester::time_text(record.deaf.front().lasted));
+    if (promise == Promise::none_stuck && record.held_for.contains(message))
+        return fmt::format(
+            "{} stays with a live worker for {}, until the broker's consumer timeout takes it back",
+            message == record.poison ? "this poison message"
+            : record.application     ? "a message"
+                                     : "it",
+            tester::time_text(record.held_for.at(message)));
     if (record.application && promise == Promise::none_deaf)
         return fmt::format(
             "{} is alive{}, but does not do its part of further requests: {}{}",
@@ -293,7 +305,8 @@ bool needs_own_repair(const tester::Window& window) {
 std::string sort_of(const tester::Window& window) {
     const Promise worst = window.damage.begin()->kind;
     if (window.lane.kind == tester::Window::Lane::Kind::overlaps) return window.course->key;
-    if (is_about_process(worst) || (!window.course && !is_stall(worst))) return window.lane.fault;
+    if (is_about_process(worst) || (!window.course && !is_stall(worst)))
+        return window.lane.fault + window.lane.server;
     return !is_stall(worst) && is_error_of_call(&window) ? window.trials.front().server : "";
 }
 
@@ -331,8 +344,11 @@ bool is_in_same_code(const FindingReport& one, const FindingReport& other) {
     if (is_about_process(harm.kind))
         return first.damage == second.damage && first.lane.fault == second.lane.fault;
     if (!first.course || !second.course || first.course->service != second.course->service ||
-        !first.shape() || first.shape() != second.shape())
+        first.shape() != second.shape())
         return false;
+    if (!first.shape())
+        return first.lane.kind == second.lane.kind && first.damage == second.damage &&
+               one.when == other.when;
     const auto has_same_lines = [&](std::size_t lines) {
         return !one.source.empty() && std::ranges::equal(one.source | std::views::take(lines),
                                                          other.source | std::views::take(lines), {},

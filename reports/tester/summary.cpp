@@ -183,12 +183,13 @@ std::string passed_trials(const CampaignResult& result, const CampaignWords& wor
         if (is_request(each.fault.at)) steps.insert(each.fault.at.name());
     }
     const std::size_t accepted = count_of(all, Tried::Outcome::known);
-    return labelled("faults",
-                    fmt::format("{} of {} tried in {}: {} at {}{}", all.size(),
-                                all.size() + result.untried.size(), seconds_text(words.seconds),
-                                counted(kinds.size(), "kind"), counted(steps.size(), "step"),
-                                accepted > 0 ? fmt::format("; {} accepted", accepted) : ""),
-                    look);
+    std::string text = fmt::format("{} of {} tried in {}: {} at {}{}", all.size(),
+                                   all.size() + result.untried.size(), seconds_text(words.seconds),
+                                   counted(kinds.size(), "kind"), counted(steps.size(), "step"),
+                                   accepted > 0 ? fmt::format("; {} accepted", accepted) : "");
+    if (result.not_sampled > 0)
+        text += "; --all-steps would add " + counted(result.not_sampled, "trial");
+    return labelled("faults", text, look);
 }
 
 /// The text of a gap (something that was not tested), without its list of the requests that got no

@@ -69,7 +69,7 @@ std::string harm_clause(const Damage& damage) {
     case Promise::none_taken: return "a message can be taken from a worker that still works on it";
     case Promise::none_overtaken: return "a message can take effect after a later one";
     case Promise::all_at_work: return who + " exits";
-    case Promise::none_deaf: return who + " takes no more work";
+    case Promise::none_deaf: return who + " stops taking work";
     default: return "a --check can fail";
     }
 }
@@ -95,9 +95,12 @@ std::string stretch_text(const Window& window) {
     return "after " + after + (before == tester::end_name ? "" : " and before " + before);
 }
 
-/// Whether the window and both of its bounds are effects on one database.
+/// Whether the window and both of its bounds are effects on one database. A request and its job
+/// cannot share a transaction.
 bool fits_one_transaction(const Window& window) {
-    if (!window.course || window.first == 0 || window.last >= window.course->effects.size())
+    if (!window.course || window.first == 0 || window.last >= window.course->effects.size() ||
+        window.course->effects[window.first - 1].is_job !=
+            window.course->effects[window.last].is_job)
         return false;
     constexpr std::array<std::string_view, 4> databases = {"PostgreSQL", "MySQL", "MongoDB",
                                                            "Redis"};

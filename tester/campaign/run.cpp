@@ -80,17 +80,6 @@ bool has_seen_no_effect(const Result& result) {
            std::string_view(result.failure->what()).starts_with("no effect was seen");
 }
 
-/// See `Topology::has_open_ends`.
-bool has_open_ends(const Finding& finding) {
-    const auto is_new_silence = [&](const PlannedFault& each) {
-        const auto traits = finding.record.traits.find(each.at);
-        return each.fault == Fault::silent_connection &&
-               (traits == finding.record.traits.end() ? each.at.command != idle_step
-                                                      : traits->second.server == "PostgreSQL");
-    };
-    return finding.record.lasting || std::ranges::any_of(faults_of(finding.plan), is_new_silence);
-}
-
 }  // namespace
 
 Case case_of(const Finding& finding, const Result& result) {
@@ -115,7 +104,7 @@ Case case_of(const Finding& finding, const Result& result) {
             plan.then,
             plan.clock,
             finding.breach,
-            has_open_ends(finding),
+            finding.record.lasting.has_value(),
             finding.record.has_one_group,
             statement_at_fault(finding.record)};
 }

@@ -109,6 +109,8 @@ Violations stuck(const History& history) {
     for (const std::uint32_t message : has_stranded_job(record) ? Violations{1} : record.left)
         if (!is_any_down(record) && (!are_all_deaf || message == record.poison))
             messages.push_back(message);
+    for (const auto& [message, time] : record.held_for)
+        if (!std::ranges::contains(messages, message)) messages.push_back(message);
     return messages;
 }
 
@@ -245,7 +247,9 @@ std::vector<Breach> judge(const Record& record, const Effects& expected) {
     std::vector<Breach> breaches = every_violation(record, expected);
     if (record.only_measures())
         std::erase_if(breaches, [&](const Breach& each) {
-            return each.promise != Promise::none_deaf &&
+            const bool is_held =
+                each.promise == Promise::none_stuck && record.held_for.contains(each.message);
+            return each.promise != Promise::none_deaf && !is_held &&
                    (each.promise != Promise::none_lost || !is_gone(record, each.message));
         });
     return breaches;

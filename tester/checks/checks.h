@@ -106,7 +106,7 @@ std::string place_of(const Breach& breach, const Record& record);
 
 /// The violations of all promises, or none if the trial is undecided.
 std::vector<Breach> every_violation(const Record& record, const Effects& expected);
-/// Those that count. A trial that only measures a limit must not leave a worker deaf, or lose work
+/// Those that count. A trial that only measures a limit must not make a worker stall, or lose work
 /// without a record.
 std::vector<Breach> judge(const Record& record, const Effects& expected);
 

@@ -25,6 +25,8 @@ struct Calibration {
     /// The longest time from the last step to an effect.
     Milliseconds lateness{0};
     Milliseconds slowest_request{0};
+    /// Only for a single worker. See `middle_of_wait_in`.
+    Milliseconds middle_of_wait{0};
     /// With consumer groups: the longest time from the work to its commit.
     Milliseconds commit_delay{0};
 
@@ -32,6 +34,8 @@ struct Calibration {
     std::set<std::string> fetches = {};
     std::set<std::string> settles = {};
     std::set<std::string> frequent = {};
+    /// See `RoutineRounds`.
+    std::set<std::string> endless_steps = {};
     /// The `Location::pattern` of each place where messages are first put, and of each place in
     /// which a finished message stays.
     std::set<std::string> sources = {};

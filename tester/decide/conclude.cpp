@@ -48,6 +48,10 @@ public:
             record_.waited = std::chrono::ceil<Milliseconds>(trial_.now - trial_.progress.moved);
         left.insert(left.end(), uncommitted.begin(), uncommitted.end());
         for (const std::uint32_t number : left) leave_unfinished(number);
+        for (const std::uint32_t number : memory.circling)
+            if (backlog_.messages.at(number).is_missing &&
+                !std::ranges::contains(record_.left, number))
+                record_.left.push_back(number);
         if (!trial_.has_clock && !record_.left.empty() && !blames_workers) doubt_in_real_time();
         if (backlog_.groups.empty() && record_.left.empty()) check_poison();
         find_stranded_records();

@@ -52,13 +52,16 @@ bool Decider::choose() {
     }
     if (has_readers()) {
         if (may_be_working(left.empty())) return true;
-        const bool has_waited = memory_.waited_until == trial_.progress.moved;
+        const bool has_waited =
+            memory_.waited_until == trial_.progress.moved || !memory_.circling.empty();
         if (!has_waited && (left.empty() ? awaits_effects() : offers_recovery(left))) return true;
     }
     if (trial_.has_late_duplicate) return act(Proceed::publish_duplicate);
     if (trial_.has_second_round) return act(Proceed::publish_second_round);
 
     memory_.waited_until = trial_.progress.moved;
+    // Each of its rounds shows that the workers listen, and would begin any further wait again.
+    if (!memory_.circling.empty()) return act(End{End::Kind::settled, left});
     return awaits_group_probe() || probes_for_deafness(left) || act(End{End::Kind::settled, left});
 }
 

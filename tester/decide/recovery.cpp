@@ -30,9 +30,15 @@ bool Decider::offers_recovery(const Messages& left) {
         return false;
     const std::string place = place_of(left.front());
     // A library may recover the messages of dead or paused workers, and never those of live ones.
-    return awaits_horizon(Awaited::recovery,
-                          fmt::format("a worker to recover {} from '{}'", first.key, place),
-                          fmt::format("{} {}", first.holders.empty() ? "dead" : "live", place));
+    if (awaits_horizon(Awaited::recovery,
+                       fmt::format("a worker to recover {} from '{}'", first.key, place),
+                       fmt::format("{} {}", first.holders.empty() ? "dead" : "live", place)))
+        return true;
+    const Progress& progress = trial_.progress;
+    if (progress.rounds > Progress::max_rounds && !trial_.faults.pause &&
+        2 * (progress.skipped - progress.skipped_at_novelty) < memory_.waited)
+        memory_.circling = left;
+    return false;
 }
 
 /// It is one jump, unless time moves timer by timer, or a watchdog cuts the jump short.
@@ -63,7 +69,12 @@ bool Decider::awaits_horizon(Awaited awaited, const std::string& what,
         memory_.stretch = {.awaited = awaited, .situation = situation, .began = progress.skipped};
     }
     Memory::Stretch& stretch = *memory_.stretch;
-    const Milliseconds whole = horizon();
+    // A worker may hold a message on a timer of its own, which must get to fire before the
+    // broker's.
+    const bool is_held =
+        trial_.plan.entry.pushes && situation.starts_with("live") && !trial_.chosen_horizon &&
+        std::ranges::any_of(readers(), [](auto* each) { return !each->in_hand.empty(); });
+    const Milliseconds whole = std::max(horizon(), is_held ? timing::consumer_timeout : none);
     const Milliseconds half = whole / 2;
     const Milliseconds elapsed =
         progress.skipped - stretch.began - stretch.server_lead.value_or(none);

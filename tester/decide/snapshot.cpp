@@ -32,6 +32,7 @@ Milliseconds ActiveFaults::Outage::left(const Progress& progress, Moment now) co
 void Memory::restart_waits(Recovery result) {
     end_stretch(result);
     group_wait.reset();
+    circling.clear();
 }
 
 void Memory::end_stretch(Recovery result) {

@@ -235,6 +235,8 @@ struct Memory {
 
     // Evidence for the record.
     std::vector<std::size_t> deaf = {};
+    /// The messages that workers were still taking and putting back at the end of the horizon.
+    Messages circling = {};
     Milliseconds waited{0};
     Milliseconds waited_on_servers{0};
     std::map<std::uint32_t, std::string> last_seen_in = {};

@@ -89,6 +89,7 @@ void members(Of<StepTraits> /*type*/, auto& io, auto& it) {
     io("is_for_broker", it.is_for_broker);
     io("changes_broker", it.changes_broker);
     io("is_incidental", it.is_incidental);
+    io("is_routine", it.is_routine);
     io("server_faults", it.server_faults);
     io("server", it.server);
     io("former_names", it.batch_names);
@@ -159,6 +160,7 @@ void members(Of<DeafWorker> /*type*/, auto& io, auto& it) {
     io("name", it.name);
     io("log", it.log);
     io("service", it.service);
+    io("lasted_ms", it.lasted);
 }
 
 void members(Of<TakenMessage> /*type*/, auto& io, auto& it) {
@@ -289,6 +291,7 @@ void members(Of<Record> /*type*/, auto& io, auto& it) {
     io("ending", it.ending);
     io.data("why", it.why);
     io("has_fired", it.was_struck);
+    io("missed_purpose", it.missed_purpose);
     io("steps", it.steps);
     io("fault_positions", it.fault_positions);
     io("traits", it.traits);
@@ -317,6 +320,7 @@ void members(Of<Record> /*type*/, auto& io, auto& it) {
     io("deaf", it.deaf);
     io("is_deafness_hidden", it.is_deafness_hidden);
     io("taken", it.taken);
+    io("held_for_ms", it.held_for);
     io("effects", it.effects);
     io("effects_by_place", it.effects_by_place);
     io("order", it.order);

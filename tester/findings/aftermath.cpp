@@ -230,9 +230,16 @@ std::string endless_wait(const Violation& it) {
         return each.fault == Fault::silent_connection || each.fault == Fault{"call never answered"};
     });
     if (fault == events.end() || !is_stall(it.breach.promise)) return {};
+    if (const auto& deaf = it.trial.deaf; !deaf.empty() && deaf.front().lasted.count() > 0)
+        return fmt::format(
+            "{} waits for {} on a connection to {} that stays open: no timeout or keepalive of its "
+            "own ends that wait",
+            deaf.front().name, time_text(deaf.front().lasted),
+            fault->server.empty() ? it.trial.broker : fault->server);
     // The server may still have executed the request at which the connection went silent.
     const auto next = std::find_if(fault, events.end(), [&](const Event& each) {
-        return each.connection != 0 && each.connection != fault->connection &&
+        const bool is_new_attempt = each.connection != 0 && each.connection != fault->connection;
+        return (is_new_attempt || each.what == left_silence_event) &&
                (fault->who.empty() || each.who == fault->who);
     });
     const auto wait = std::chrono::floor<std::chrono::milliseconds>(

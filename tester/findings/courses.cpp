@@ -73,7 +73,9 @@ public:
                 std::erase_if(writes, is_select);
             if (traits.access == model::Access::commits) step.name += tables_of(course, writes);
             writes.push_back(i);
-            course.effects.push_back({.steps = std::exchange(writes, {}), .is_job = traits.is_job});
+            // A poll may find a job while the same process still serves the request.
+            course.effects.push_back(
+                {.steps = std::exchange(writes, {}), .is_job = traits.is_job || traits.is_late});
         }
         return course;
     }
@@ -173,12 +175,13 @@ std::vector<Course> courses_in(const Record& baseline, const Record& points,
     return courses;
 }
 
-std::optional<Course> branch_in(const Record& trial, const PlannedFault& error,
-                                const Course& usual) {
+std::optional<Course> branch_in(const Record& trial, const PlannedFault& error, const Course& usual,
+                                const std::set<std::string>& usual_steps) {
     constexpr std::size_t most_effects = 8;
     if (trial.fault_positions.empty()) return {};
     const auto is_known = [&](const Step& step) {
-        return std::ranges::contains(usual.steps, step.command,
+        return usual_steps.contains(step.name()) ||
+               std::ranges::contains(usual.steps, step.command,
                                      [](const CourseStep& each) { return each.step.command; });
     };
     std::vector<Step> steps;

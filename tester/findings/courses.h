@@ -2,6 +2,8 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "tester/history/course.h"
@@ -15,7 +17,7 @@ std::vector<Course> courses_in(const Record& baseline, const Record& points, std
 
 /// What the service does after the trial's error, until it takes other work. Nothing unless that
 /// has an effect that the usual course lacks.
-std::optional<Course> branch_in(const Record& trial, const PlannedFault& error,
-                                const Course& usual);
+std::optional<Course> branch_in(const Record& trial, const PlannedFault& error, const Course& usual,
+                                const std::set<std::string>& usual_steps);
 
 }  // namespace redeliver::tester

@@ -102,6 +102,8 @@ bool is_plain_kill(const PlannedFault& fault) {
 EffectTable effect_table_of(const Record& baseline, const Record* single, const Record& points,
                             const Effects& expected) {
     EffectTable table;
+    for (const Step& step : points.traits | std::views::keys)
+        if (step.message > 0 && baseline.application) table.usual_steps.insert(step.name());
     const auto add = [&](const Record& record, std::uint32_t message) {
         const bool is_first = table.courses.empty();
         for (Course& course : courses_in(record, points, message)) {
@@ -131,7 +133,7 @@ void add_trial(EffectTable& table, const TrialPlan& plan, const Record& record, 
     const bool is_error =
         site.family == FaultFamily::error || site.family == FaultFamily::lost_reply;
     if (!is_error || !plan.then.empty() || fault.is_retry()) return;
-    std::optional<Course> found = branch_in(record, fault, *site.course);
+    std::optional<Course> found = branch_in(record, fault, *site.course, table.usual_steps);
     if (!found) return;
     const auto branch = std::make_shared<const Course>(*std::move(found));
     table.branches.emplace(fault, branch);

@@ -26,6 +26,9 @@ struct EffectTable {
     std::vector<Sources> sources = {};
     /// The same branch has other occurrences of its steps after another error.
     std::map<PlannedFault, CoursePointer> branches = {};
+    /// The names of all steps of any baseline. One that only some have, as when it fills a cache,
+    /// makes no branch.
+    std::set<std::string> usual_steps = {};
 
     /// `course` is null for a step of the baseline. Nothing unless the line is certain.
     std::optional<SourceLine> source_of(const Course* course, const Step& step) const;

@@ -49,7 +49,8 @@ struct Tried {
     PlannedFault fault;
     Outcome outcome = Outcome::as_promised;
     std::vector<Breach> breaches = {};
-    std::string why = {};  ///< Why it is undecided.
+    /// Why it is undecided. If it has held, its `Record::missed_purpose`.
+    std::string why = {};
     /// Further faults in the same trial.
     std::vector<PlannedFault> then = {};
     /// See `Comparison::tolerated`.

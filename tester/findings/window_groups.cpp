@@ -23,6 +23,12 @@ bool is_within(const Window& window, const Window& known) {
 
 bool is_of_process(const Window& window) { return is_about_process(window.damage.begin()->kind); }
 
+bool has_plain_break(const Window& window) {
+    return std::ranges::any_of(window.trials, [](const Tried& each) {
+        return each.fault.fault == Fault::request_lost || each.fault.fault == Fault::answer_lost;
+    });
+}
+
 /// Without the ordinal, so it is the same in each round of a loop.
 std::string opening_of(const Window& window) {
     if (!window.course || window.first == 0) return {};
@@ -37,16 +43,12 @@ bool explains(const Window& known, const Window& window, const Harm& harm) {
     if (is_of_process(known)) {
         // A process that does not outlive a broken connection cannot show how it bears other
         // faults.
-        const auto is_plain_break = [](const Tried& each) {
-            return each.fault.fault == Fault::request_lost ||
-                   each.fault.fault == Fault::answer_lost;
-        };
         const auto has_stopped_there = [&](const Tried& each) {
             return std::ranges::any_of(
                 known.trials, [&](const Tried& other) { return plan_of(other) == plan_of(each); });
         };
         return has_harm
-                   ? std::ranges::any_of(known.trials, is_plain_break)
+                   ? known.lane.fault == window.lane.fault || has_plain_break(known)
                    : is_stall(harm.kind) && std::ranges::all_of(window.trials, has_stopped_there);
     }
     if (!has_harm) return false;
@@ -56,6 +58,12 @@ bool explains(const Window& known, const Window& window, const Harm& harm) {
         return known.after() == window.after() && known.course->service == window.course->service;
     if (window.lane.kind == LaneKind::other) {
         if (known.lane.kind == LaneKind::overlaps) return window.shape() == Shape::race;
+        // The errors of another server reach other code, which has a stall of its own.
+        if (known.lane.kind == LaneKind::errors && is_stall(harm.kind))
+            return std::ranges::any_of(window.trials, [&](const Tried& each) {
+                return each.site.family != FaultFamily::error ||
+                       std::ranges::contains(known.trials, each.server, &Tried::server);
+            });
         const bool is_loss =
             harm.kind == Promise::none_lost || harm.kind == Promise::none_half_done;
         return !is_loss || !window.course ||
@@ -174,7 +182,9 @@ std::vector<WindowGroup> window_groups(const std::vector<Tried>& trials) {
     std::ranges::stable_sort(windows, {}, [](const Window& each) {
         const bool is_quiet = is_of_process(each) && !each.lane.fault.empty();
         return std::tuple(each.lane.origin, each.lane.kind, !is_of_process(each), is_quiet,
-                          !each.course, each.lane.is_retried,
+                          is_of_process(each) && !has_plain_break(each),
+                          measures_limit(Fault{each.lane.fault}), !each.course,
+                          each.lane.is_retried,
                           each.course ? -static_cast<int>(each.course->number) : 0, each.first);
     });
     std::vector<WindowGroup> groups;

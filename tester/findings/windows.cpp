@@ -36,8 +36,8 @@ Lane lane_of(const Tried& tried) {
     return lane;
 }
 
-/// A process that ends or goes deaf does so wherever the fault comes. Only the faults that leave
-/// its connection open are apart, because it gets no error from them.
+/// A process that ends or goes deaf does so at any step of one server, whose errors reach the same
+/// code. The faults that leave its connection open are apart, because it gets no error from them.
 Lane lane_of_process(const Tried& tried, Promise kind) {
     constexpr std::array<std::string_view, 5> quiet = {
         "cancelled", "timed out", "call never answered", "silent connection", "empty restart"};
@@ -46,6 +46,7 @@ Lane lane_of_process(const Tried& tried, Promise kind) {
     const bool is_apart = kind == Promise::none_deaf && std::ranges::contains(quiet, fault);
     return {.origin = own.origin,
             .fault = std::string(is_apart ? fault : ""),
+            .server = tried.server,
             .operation = own.operation};
 }
 

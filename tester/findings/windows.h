@@ -26,6 +26,8 @@ struct Window {
         bool is_retried = false;
         /// Only for `Kind::other`.
         std::string fault = {};
+        /// Only if a process ends or goes deaf: the server at which the fault came.
+        std::string server = {};
         std::string operation = {};
         friend auto operator<=>(const Lane&, const Lane&) = default;
     };

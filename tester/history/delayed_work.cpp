@@ -27,7 +27,7 @@ std::optional<DelayedWork> delayed_work_in(const Record& baseline) {
         if (event->at <= last || !baseline.traits.contains(step)) continue;
         const StepTraits& traits = baseline.traits.at(step);
         // A commit by timer is no work.
-        if (traits.settles) continue;
+        if (traits.settles || traits.is_routine) continue;
         const auto delay =
             std::chrono::floor<Milliseconds>(event->at - std::exchange(last, event->at));
         if (delay < (traits.is_late ? timing::least_polled_delay : timing::least_delay)) continue;
@@ -37,6 +37,13 @@ std::optional<DelayedWork> delayed_work_in(const Record& baseline) {
             longest = {delay, step, is_fetched, std::chrono::floor<Milliseconds>(last) - delay};
     }
     return longest;
+}
+
+std::optional<Milliseconds> middle_of_wait_in(const Record& baseline) {
+    const std::optional<DelayedWork> work = delayed_work_in(baseline);
+    const bool is_scheduled = baseline.application && baseline.application->is_scheduled;
+    if (!work || work->delay < timing::long_wait || is_scheduled) return {};
+    return work->began + work->delay / 2;
 }
 
 }  // namespace redeliver::tester

@@ -20,6 +20,9 @@ struct DelayedWork {
 /// because a restart harms it most.
 std::optional<DelayedWork> delayed_work_in(const Record& baseline);
 
+/// The time of such a trial at which half of that delay is over, if the delay is long.
+std::optional<std::chrono::milliseconds> middle_of_wait_in(const Record& baseline);
+
 /// The steps of a trial without faults, each with its event.
 std::vector<std::pair<Step, const Event*>> timed_steps(const Record& baseline);
 

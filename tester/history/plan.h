@@ -94,8 +94,11 @@ struct Staging {
     std::optional<std::chrono::milliseconds> watch_jump = {};
     /// The services that run twice for `second replica` at the schedule.
     std::set<std::string> replicas = {};
-    /// For `deployment`: the time of the trial at which only delayed work is left.
-    std::chrono::milliseconds restart_after{0};
+    /// For `deployment` and `idle break`: the time of the trial at which only delayed work is left.
+    std::chrono::milliseconds strikes_after{0};
+    /// For `requests overlap`: the job starts late, so its rival's request cannot wait for the
+    /// hold.
+    bool sends_rival_early = false;
     /// For `backlog`: the request that takes the jobs, and how often one job has the fault's step.
     std::string fetch = {};
     std::uint32_t steps_per_job = 0;

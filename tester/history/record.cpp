@@ -40,6 +40,12 @@ std::string server_of(const Step& step, const Record& record) {
                : step.command.substr(name + 1, step.command.size() - name - 2);
 }
 
+bool is_of_schedule(const Step& step, const Record& record) {
+    return std::ranges::any_of(record.traits, [&](const auto& each) {
+        return each.second.is_routine && each.first.repeats(step);
+    });
+}
+
 const std::set<Assumption>& assumptions_in(const Record& record) {
     return record.application ? record.application->assumptions : record.assumptions;
 }

@@ -78,6 +78,8 @@ struct Event {
     std::uint64_t connection = 0;
 };
 
+inline constexpr std::string_view left_silence_event = "closes a silent connection";
+
 /// A line that a worker printed during a trial.
 struct OutputLine {
     /// When redeliver read it, on the same scale as `Event::at`.
@@ -105,6 +107,8 @@ struct DeafWorker {
     /// still took steps for it.
     std::string lacked = {};
     bool takes_work = false;
+    /// How long it was deaf, if the end of a silent connection has brought it back. Otherwise 0.
+    std::chrono::milliseconds lasted{0};
 };
 
 /// A message that was claimed from a worker that was still processing it.
@@ -118,6 +122,8 @@ struct TakenMessage {
 struct StepTraits {
     /// Only its result showed that it is a step.
     bool is_late = false;
+    /// It is late, and its service has sent that poll every few seconds before it found work.
+    bool is_quick_poll = false;
     /// The broker can take it back, so a fault can be injected before it even if it is late.
     bool can_undo = false;
     /// It gave the message to the worker.
@@ -126,6 +132,8 @@ struct StepTraits {
     bool changes_broker = false;
     /// A timer or a race between workers caused it, so another trial may not have it.
     bool is_incidental = false;
+    /// It is incidental, because a schedule only repeats its earlier rounds. See `RoutineRounds`.
+    bool is_routine = false;
     /// The faults that it can have from the tables of its server and of its worker's broker.
     std::vector<const WorkerFault*> server_faults = {};
     std::string server = {};  ///< `Redis`
@@ -231,6 +239,8 @@ struct Record {
     std::string why = {};
     /// Whether every planned fault fired.
     bool was_struck = false;
+    /// What a fault was meant to test, if it has fired and has not brought that about.
+    std::string missed_purpose = {};
     std::vector<Step> steps = {};
     /// For each time that a fault fired at a step: how many steps had begun.
     std::vector<std::size_t> fault_positions = {};
@@ -291,6 +301,8 @@ struct Record {
     /// Whether another worker still took messages, so that nobody would have noticed.
     bool is_deafness_hidden = false;
     std::vector<TakenMessage> taken = {};
+    /// The messages that a live worker has held until the broker took them back, and for how long.
+    std::map<std::uint32_t, std::chrono::milliseconds> held_for = {};
 
     /// The highest count of any place that is checked.
     Effects effects = {};
@@ -360,6 +372,9 @@ struct Record {
 
 /// The server that gets this step, or whose idle connections a fault there is about.
 std::string server_of(const Step& step, const Record& record);
+
+/// Whether a schedule repeats this step without end. Its first round counts too.
+bool is_of_schedule(const Step& step, const Record& record);
 
 /// All that its verdict takes for true.
 const std::set<Assumption>& assumptions_in(const Record& record);

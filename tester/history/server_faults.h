@@ -36,5 +36,12 @@ std::span<const model::WorkerFault> http_stub_faults();
 /// `deadlock`, which unlike a broken connection is an error that few libraries retry, and then
 /// `silent connection`.
 std::span<const model::WorkerFault> postgres_faults();
+/// Only `silent connection`.
+std::span<const model::WorkerFault> other_database_faults();
+
+/// These stand in for a `silent connection` that gets no steps. The first strikes all connections
+/// to a broker, and the second those that poll or listen.
+extern const model::WorkerFault silence_of_idle_broker;
+extern const model::WorkerFault silence_of_listeners;
 
 }  // namespace redeliver::tester

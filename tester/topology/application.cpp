@@ -148,6 +148,8 @@ void check_scheduled(const Setup& setup) {
           std::tuple(setup.prepare.has_value(), "--prepare", "create the data with --set-up"),
           std::tuple(!setup.compares_data(), "an option that names the effects",
                      "a scheduled run has no key"),
+          std::tuple(setup.within.has_value(), "--within",
+                     "a scheduled run has no request from which to measure its delay"),
           std::tuple(setup.is_real_time, "--real-time", "each trial would take hours")})
         if (is_given && setup.is_scheduled)
             throw std::invalid_argument(fmt::format(
@@ -338,20 +340,19 @@ std::vector<ServerSpec> further_servers(const Options& options) {
     settings.insert(settings.end(), setup.requests.begin(), setup.requests.end());
     for (const auto& [name, value] : variables) settings.push_back(value);
     for (const char* const* each = environ; *each != nullptr; ++each) settings.emplace_back(*each);
-    const auto add_store = [&](const char* name, const std::optional<std::string>& where,
-                               auto make) {
+    const auto add_store = [&](const char* name, const std::optional<std::string>& where, auto make,
+                               std::span<const WorkerFault> faults = {}) {
         if (!where) return;
         const auto copy = [=, is_restored = setup.is_application()](const Attend& attend,
                                                                     Sandbox* sandbox) {
             return make(*where, StoreContext{attend, sandbox, settings, is_restored});
         };
-        servers.push_back({.name = name, .copy = copy});
+        servers.push_back({.name = name, .faults = faults, .copy = copy});
     };
-    add_store("PostgreSQL", setup.postgres, postgres_store);
-    if (setup.postgres && setup.is_application())
-        servers.back().faults = postgres_faults().first(1);
-    add_store("MySQL", setup.mysql, mysql_store);
-    add_store("MongoDB", setup.mongodb, mongodb_store);
+    add_store("PostgreSQL", setup.postgres, postgres_store,
+              postgres_faults().subspan(setup.is_application() ? 0 : 1));
+    add_store("MySQL", setup.mysql, mysql_store, other_database_faults());
+    add_store("MongoDB", setup.mongodb, mongodb_store, other_database_faults());
     add_store("SQLite", setup.sqlite, sqlite_store);
     std::set<std::uint16_t> ports;
     for (const std::string& port : setup.relays)

@@ -141,7 +141,6 @@ void check_servers(Options& options) {
 
 namespace {
 
-/// A broker's default puts that kind into the plan too, and must not bring it to PostgreSQL.
 bool asks_for_silence(const Options& options) {
     return options.replayed || std::ranges::count(options.with, Fault::silent_connection) > 0 ||
            std::ranges::count(options.only, Fault::silent_connection) > 0;
@@ -174,10 +173,7 @@ Topology topology_of(const Options& options) {
     }
     topology.has_open_ends = !options.replayed || options.replayed->has_open_ends;
     topology.may_share_group = !options.replayed || options.replayed->has_one_group;
-    if (topology.has_open_ends && asks_for_silence(options))
-        for (ServerSpec& server : topology.servers)
-            if (server.name == "PostgreSQL")
-                server.faults = postgres_faults().subspan(setup.is_application() ? 0 : 1);
+    topology.silences_all_steps = asks_for_silence(options);
     // PGHOSTADDR and PGSERVICE would win over the address of the copy.
     for (const EnvVariable& each : options.variables)
         if (each.name != "PGHOSTADDR" && each.name != "PGSERVICE" &&

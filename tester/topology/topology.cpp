@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tester/history/server_faults.h"
+
 namespace redeliver::tester {
 
 void Topology::add_variables(std::map<std::string, std::string>& environment) const {
@@ -24,8 +26,15 @@ std::vector<const WorkerFault*> Topology::faults_of(const ServerSpec& server,
                        : setup.is_producer ? Needs::messages
                                            : Needs::consumers;
     std::vector<const WorkerFault*> rows;
-    for (const WorkerFault& row : server.faults)
-        if (row.needs <= most) rows.push_back(&row);
+    for (const WorkerFault& row : server.faults) {
+        if (row.needs > most) continue;
+        // The sample of an application has few steps of a broker anyway.
+        const bool gets_steps = Fault{row.name} != Fault::silent_connection || row.is_default ||
+                                silences_all_steps || (row.when_idle && setup.is_application());
+        rows.push_back(gets_steps      ? &row
+                       : row.when_idle ? &silence_of_idle_broker
+                                       : &silence_of_listeners);
+    }
     return rows;
 }
 

@@ -75,9 +75,10 @@ struct Topology {
     /// Without the sandbox: the values that replace the user's own addresses of brokers.
     std::map<std::string, std::string> closed_addresses = {};
 
-    /// A reply is held until the worker gives up, and a connection to PostgreSQL may go silent. A
-    /// case says whether its trial was of this kind.
+    /// A reply is held until the worker gives up. A case says whether its trial was of this kind.
     bool has_open_ends = true;
+    /// The user has named `silent connection`. Otherwise most servers get it only while idle.
+    bool silences_all_steps = false;
     /// On a FIFO queue, a trial with a fault at its first message puts all messages into one group.
     bool may_share_group = true;
 

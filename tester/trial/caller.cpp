@@ -13,7 +13,7 @@ namespace redeliver::tester {
 
 void Caller::begin() {
     waiting_ = calls_of(trial_.plan, trial_.setup.request_count());
-    if (const auto& fault = trial_.plan.fault; fault && fault->fault == Fault::backlog)
+    if (const auto& fault = trial_.plan.fault; fault && has_early_rival())
         waiting_.push_back(rival_of(*fault));
     else if (fault && fault->fault == Fault::swapped)
         std::swap(waiting_.at(fault->at.request), waiting_.at(fault->at.request + 1));
@@ -25,6 +25,10 @@ void Caller::begin() {
     if (needs_other_key(trial_.plan)) ledger_.add_other_key();
     ledger_.at(1).is_published = true;
     send_next();
+}
+
+bool Caller::has_early_rival() const {
+    return trial_.plan.has(Fault::backlog) || trial_.plan.staging.sends_rival_early;
 }
 
 Caller::BacklogPhase Caller::backlog_phase() const {
@@ -48,6 +52,8 @@ std::optional<Milliseconds> Caller::wait_before_next() const {
     if (waiting_.empty() && (!trial_.plan.has(Fault::request_repeated) || record.was_struck))
         return {};
     if (backlog_phase() == BacklogPhase::sending) return Milliseconds::zero();
+    // Its job then becomes due while the first one is held.
+    if (has_early_rival() && waiting_.size() == 1) return timing::overlap_in_request;
     // The wait ends at the horizon.
     if (const Calls& order = trial_.plan.serial_order;
         !order.empty() && order.at(record.application->calls.size()).is_late)
@@ -85,9 +91,9 @@ void Caller::send_waiting() {
     const Call call = waiting_.front();
     waiting_.erase(waiting_.begin());
     Role role = plan.serial_order.empty() ? Role::in_order : Role::serial;
-    if (plan.has(Fault::backlog) && waiting_.empty()) {
+    if (has_early_rival() && waiting_.empty()) {
         role = Role::overlapping;
-        log_fault(Fault::backlog);
+        if (plan.has(Fault::backlog)) log_fault(Fault::backlog);
     } else if (plan.has(Fault::swapped) && !waiting_.empty() && waiting_.front() < call) {
         role = Role::early;
         trial_.mark_fired(trial_.ahead.begin());
@@ -110,6 +116,7 @@ void Caller::log_fault(Fault fault) {
 
 Milliseconds Caller::send_rival() {
     const PlannedFault& fault = trial_.plan.fault.value();
+    if (has_early_rival() && waiting_.empty()) return timing::overlap_in_job;
     const bool is_in_request = is_running();
     const auto lead = std::chrono::ceil<Milliseconds>(trial_.time() - sent_at_);
     // In a case that was edited by hand, the step may come before its request.
@@ -176,7 +183,7 @@ void Caller::note_exit(const Worker& worker, const Child::End& end) {
         sent.failure = failure;
         if (sent.role == SentCall::Role::early && !failure.empty())
             waiting_.insert(waiting_.begin() + 1, sent.call);
-        if (backlog_phase() == BacklogPhase::sent) trial_.last_request = sent.call.request;
+        if (has_early_rival() && is_done()) trial_.last_request = sent.call.request;
         if (trial_.writes && result.http_status != 0 && result.http_status != no_http_reply)
             trial_.writes->add_answer(
                 {.call = running.mapped(),

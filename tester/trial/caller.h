@@ -38,6 +38,8 @@ public:
     BacklogPhase backlog_phase() const;
 
 private:
+    /// Whether the second request is sent before the fault's step has come.
+    bool has_early_rival() const;
     bool wants_retry() const;
     void send_waiting();
     void log_fault(Fault fault);

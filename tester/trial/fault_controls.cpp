@@ -107,6 +107,13 @@ void Injector::Controls::hold(std::optional<Milliseconds> length) {
                           .length = length};
 }
 
+/// A worker has no work at a fetch, so what happens meanwhile could harm none.
+void Injector::Controls::hold_request(Milliseconds time) {
+    const model::Request* const request = trial_.gate.request(id_);
+    request != nullptr && request->meaning == model::Request::Meaning::reads ? execute()
+                                                                             : hold(time);
+}
+
 void Injector::Controls::overlap() {
     hold(injector_.caller_.send_rival());
     trial_.faults.held.value().awaited = step();

@@ -32,7 +32,7 @@ public:
     void take_down(Milliseconds time) override;
     void take_down_for_long() override;
     void fail_over() override;
-    void hold_request(Milliseconds time) override { hold(time); }
+    void hold_request(Milliseconds time) override;
     void hold_request_and_kill() override { hold(std::nullopt); }
     void hold_reply() override;
     void silence() override;

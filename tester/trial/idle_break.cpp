@@ -26,6 +26,11 @@ void IdleBreak::begin(How how, std::vector<model::Server*> servers) {
     catch_connections();
 }
 
+void IdleBreak::break_all() {
+    servers_ = trial_.servers.all();
+    catch_connections();
+}
+
 bool IdleBreak::has_younger_replica(const Worker& worker) const {
     return std::ranges::any_of(trial_.pool.workers(), [&](const Worker& other) {
         return other.child && other.service == worker.service && other.client > worker.client;
@@ -81,14 +86,10 @@ void IdleBreak::proceed() {
                 if (watched_.contains(id)) strike(id, worker, false);
     watched_.clear();
     if (phase_ == Phase::taking_over) return catch_connections();
-    if (phase_ == Phase::recovering) return trial_.faults.idle_wait.reset();
-    if (!stand_ins_.empty()) {
-        for (Worker* const worker : std::exchange(stand_ins_, {}))
-            if (worker->child) supervisor_.stop_stand_in(*worker);
-        return wait(Phase::taking_over, std::nullopt);
-    }
-    // The work comes when TCP has given up what it can, so that only lasting damage shows.
-    wait(Phase::recovering, trial_.faults.least_horizon);
+    if (stand_ins_.empty()) return trial_.faults.idle_wait.reset();
+    for (Worker* const worker : std::exchange(stand_ins_, {}))
+        if (worker->child) supervisor_.stop_stand_in(*worker);
+    wait(Phase::taking_over, std::nullopt);
 }
 
 void IdleBreak::wait(Phase phase, std::optional<Milliseconds> length) {

@@ -30,13 +30,15 @@ public:
 
     /// The last event must be that of the fault.
     void begin(How how, std::vector<model::Server*> servers);
+    /// Resets the connections of all replicas, and stops none of them.
+    void break_all();
     /// Whether the fault has taken this connection, whose request has just arrived.
     bool strikes_at(ConnectionId id, Worker& worker);
     /// Call it when `ActiveFaults::idle_wait` is over.
     void proceed();
 
 private:
-    enum class Phase : std::uint8_t { catching_polls, taking_over, recovering };
+    enum class Phase : std::uint8_t { catching_polls, taking_over };
 
     bool has_younger_replica(const Worker& worker) const;
     void catch_connections();
@@ -50,7 +52,7 @@ private:
     ChildWatch& children_;
     How how_ = How::reset;
     std::vector<model::Server*> servers_;
-    Phase phase_ = Phase::recovering;
+    Phase phase_ = Phase::catching_polls;
     /// The connections that lose their next request.
     std::set<ConnectionId> watched_;
     /// The replicas that are stopped after the first round.

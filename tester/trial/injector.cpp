@@ -9,6 +9,7 @@
 #include "sim/ensure.h"
 #include "tester/history/held_request.h"
 #include "tester/trial/fault_controls.h"
+#include "tester/trial/stalls.h"
 
 namespace redeliver::tester {
 
@@ -87,13 +88,40 @@ void Injector::break_idle_connections() {
         idle_break_.begin(IdleBreak::How::silence, silenced);
 }
 
+const PlannedFault* Injector::break_in_wait() const {
+    const auto found = std::ranges::find_if(trial_.ahead, [](const PlannedFault& each) {
+        return each.fault == Fault::idle_break && each.at.command == idle_step &&
+               each.at.message > 0;
+    });
+    return found == trial_.ahead.end() ? nullptr : &*found;
+}
+
+void Injector::await_middle_of_wait() {
+    const bool is_application = trial_.setup.is_application();
+    if (break_in_wait() == nullptr || trial_.faults.idle_wait || publisher_.has_postponed() ||
+        (is_application && !caller_.is_done()))
+        return;
+    const Milliseconds middle =
+        is_application ? trial_.plan.staging.strikes_after : trial_.calibration.middle_of_wait;
+    trial_.faults.idle_wait = {trial_.progress.skipped,
+                               middle - std::chrono::floor<Milliseconds>(trial_.time())};
+}
+
+void Injector::continue_idle_break() {
+    const PlannedFault* const fault = break_in_wait();
+    if (fault == nullptr) return idle_break_.proceed();
+    fires_at(fault->fault, idle_step, fault->at.message);
+    trial_.record.events.back().sentence = "idle connections break while delayed work waits";
+    idle_break_.break_all();
+}
+
 std::optional<Milliseconds> Injector::wait_before_restart() const {
     const auto is_restart = [](const PlannedFault& each) {
         return each.fault == Fault::deployment && each.at.command == idle_step &&
                each.at.message == 1;
     };
     if (!caller_.is_done() || std::ranges::none_of(trial_.ahead, is_restart)) return {};
-    if (trial_.time() < trial_.plan.staging.restart_after) return {};
+    if (trial_.time() < trial_.plan.staging.strikes_after) return {};
     return Milliseconds::zero();
 }
 
@@ -180,6 +208,7 @@ bool Injector::breaks_at(ConnectionId id, Worker& worker, const model::Request& 
 void Injector::after_poll() {
     continue_resumed();
     silent_.attend();
+    note_takebacks(trial_, timeline_, ledger_);
     limits_.attend();
 }
 
@@ -190,6 +219,7 @@ bool Injector::holds(ConnectionId id) {
 
 std::optional<std::string> Injector::attend() {
     if (backlog_.is_filling()) return "";
+    await_middle_of_wait();
     if (std::ranges::any_of(trial_.pool.workers(),
                             [](const Worker& worker) { return worker.child && worker.resumed_at; }))
         return "";
@@ -389,6 +419,9 @@ void Injector::end_outage() {
         outage.server_name;
     for (Worker& worker : trial_.pool.workers())
         if (worker.child && worker.broker == outage.server) trial_.disturb(worker);
+    // The time for a start begins anew, because the outage may have kept it from connecting.
+    for (Worker& worker : trial_.pool.workers())
+        if (worker.is_served() && !worker.is_ready) worker.started = trial_.now();
     for (const std::size_t index : outage.absent)
         supervisor_.restart(trial_.pool.workers().at(index), start_reason::exited);
     trial_.progress.moved = trial_.now();
@@ -408,6 +441,7 @@ void Injector::end_all() {
     if (trial_.faults.pause) resume();
     limits_.finish();
     children_.find_missing();
+    note_missed_purpose();
     end_server_faults();
     silent_.reset_all();
     if (held_reply_) trial_.gate.answer(held_reply_->connection);
@@ -426,6 +460,25 @@ void Injector::end_all() {
             worker.may_have_stale_connection |=
                 connections_to(worker, trial_.servers.at(server)) < before;
     }
+}
+
+void Injector::note_missed_purpose() {
+    Record& record = trial_.record;
+    const auto has_moved_partition = [](model::Server* broker) {
+        const auto groups = broker->backlog().groups;
+        return groups && groups->has_moved_partition;
+    };
+    if (trial_.plan.has(Fault{"joined"}) &&
+        std::ranges::none_of(trial_.servers.brokers(), has_moved_partition))
+        record.missed_purpose =
+            "a rebalance that moves a partition, because none has moved when a worker joined (give "
+            "the topic more partitions with --topic NAME:3)";
+    if (trial_.plan.has(Fault::silent_connection) && silent_.has_had_none())
+        record.missed_purpose = fmt::format(
+            "a silent connection to {}, because no process waits or listens there (use --with "
+            "silent-connection)",
+            server_of(trial_.plan.fault.value().at,
+                      {.broker = std::string(trial_.servers.entry().name())}));
 }
 
 std::size_t Injector::connections_to(const Worker& worker, const model::Server& server) const {

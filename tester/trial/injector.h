@@ -57,7 +57,7 @@ public:
     void resume();
     void release_request();
     void end_outage();
-    void continue_idle_break() { idle_break_.proceed(); }
+    void continue_idle_break();
     /// Workers that retry at once never let the trial settle, where faults usually end.
     void end_overdue();
     /// Leaves the workers and servers as the next trial needs them.
@@ -87,6 +87,10 @@ private:
     bool add_planned_replica();
     void inject_at_schedule();
     void break_idle_connections();
+    /// Null unless an `idle break` is still ahead for the middle of a long wait.
+    const PlannedFault* break_in_wait() const;
+    void await_middle_of_wait();
+    void note_missed_purpose();
     /// Sends SIGCONT to a worker that has resumed, once the reply to its held request is there.
     void continue_resumed();
     void log(const WorkerFault& row, ConnectionId id, const Worker& worker);

@@ -355,6 +355,12 @@ void Requests::count_skipped(ConnectionId id, Worker& worker) {
             history.add_background(request);
     }
     const bool is_background = history.is_background(exchange.shape);
+    if (is_background && trial_.is_baseline() && trial_.setup.is_application()) {
+        const auto [times, is_new] = poll_times_.try_emplace({worker.client, exchange.shape});
+        const auto interval = trial_.time() - std::exchange(times->second.last, trial_.time());
+        times->second.is_quick |=
+            !is_new && interval > timing::lull && interval <= timing::prompt_reaction;
+    }
     const bool is_named = !exchange.messages.empty();
     const bool is_poll = request.role != RequestRole::ordinary ||
                          known.fetches.contains(request.name) || exchange.is_in_loop;
@@ -405,6 +411,11 @@ void Requests::count_skipped(ConnectionId id, Worker& worker) {
     else if (!is_named)
         history.add_skipped(inferred_name(request),
                             is_background ? Skipped::background : Skipped::no_message);
+}
+
+bool Requests::is_polled_quickly(const Worker& worker, const Exchange& exchange) const {
+    const auto times = poll_times_.find({worker.client, exchange.shape});
+    return times != poll_times_.end() && times->second.is_quick;
 }
 
 void Requests::note_write_without_step(ConnectionId id, const Worker& worker) {

@@ -79,8 +79,15 @@ public:
     /// Something has changed, so any request may have another result now.
     void forget_fruitless() { fruitless_.clear(); }
     const RequeueLoop& loop() const { return loop_; }
+    /// Whether the worker has sent this background request every few seconds in this baseline.
+    bool is_polled_quickly(const Worker& worker, const Exchange& exchange) const;
 
 private:
+    struct PollTimes {
+        std::chrono::microseconds last{0};
+        bool is_quick = false;
+    };
+
     /// The messages of a connection's open transaction.
     struct Transaction {
         Messages messages = {};
@@ -116,6 +123,7 @@ private:
     /// By the first step of each name.
     std::map<Step, std::uint32_t> occurrences_;
     std::map<std::tuple<ClientId, std::string, Messages>, Fruitless> fruitless_;
+    std::map<std::pair<ClientId, std::string>, PollTimes> poll_times_;
 };
 
 }  // namespace redeliver::tester

@@ -25,6 +25,7 @@ public:
     /// Drops what the workers have written, and ends the connections that have timed out.
     void attend();
     void reset_all();
+    bool has_had_none() const { return has_had_none_; }
 
 private:
     struct Socket {
@@ -35,6 +36,8 @@ private:
         std::optional<Milliseconds> write_timeout = {};
         /// On the scale of `TrialState::time`.
         std::optional<std::chrono::microseconds> deadline = {};
+        /// When it went silent. Nothing if a timer of the program or a retransmission will end it.
+        std::optional<std::chrono::microseconds> unwatched_since = {};
     };
 
     void set_deadline(Socket& socket, Milliseconds timeout);
@@ -44,6 +47,7 @@ private:
     TrialState& trial_;
     Timeline& timeline_;
     std::vector<Socket> sockets_;
+    bool has_had_none_ = true;
 };
 
 }  // namespace redeliver::tester

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "tester/trial/stalls.h"
 #include "tester/trial/write_trap.h"
 
 namespace redeliver::tester {
@@ -43,6 +44,7 @@ const WorkerFault* Steps::begin(ConnectionId id, Worker& worker, const model::Re
     StepTraits& traits = trial_.record.traits[step];
     // Later trials know an inferred step by its name, before it is executed.
     traits.is_late = timing == Timing::late && !step.is_inferred;
+    traits.is_quick_poll = traits.is_late && requests_.is_polled_quickly(worker, exchange);
     traits.server = server.name();
     traits.is_for_broker = trial_.servers.is_broker(server);
     traits.is_unconfirmed = request.is_unconfirmed;
@@ -104,6 +106,8 @@ const WorkerFault* Steps::begin(ConnectionId id, Worker& worker, const model::Re
     exchange.step = step;
     if (!trial_.faults.recurring) recurring_statement_ = statement;
     trial_.mark_fired(due);
+    // The step may come at the end of a horizon, and its recovery needs a whole one.
+    trial_.memory.restart_waits();
     trial_.record.fault_positions.push_back(trial_.record.steps.size());
     return fault;
 }
@@ -251,6 +255,7 @@ void Steps::finish_in_application(ConnectionId id, Worker& worker) {
     traits.changes_broker = traits.is_for_broker && connection.reply.changed_data;
     traits.is_incidental = step.occurrence > most_occurrences;
     traits.settles = meaning == Meaning::settles;
+    rounds_.note(step);
     requests_.learn_from_step(id);
     if (traits.is_incidental && !trial_.record.lasting && !trial_.plan.has(Fault::always_fails))
         trial_.seen.requests.add_skipped(step.name(), RequestHistory::Skipped::repeated);
@@ -361,6 +366,7 @@ void Steps::note_progress(ConnectionId id, Worker& worker) {
         // Progress starts the wait again. A message that fails at every delivery must not do so for
         // ever.
         if ((progress.rounds <= Progress::max_rounds || trial_.setup.is_scheduled) &&
+            !trial_.record.traits.at(*exchange.step).is_routine &&
             ledger_.at(exchange.step->message).role != Ledger::Role::nudge)
             trial_.memory.restart_waits(Recovery::fruitful);
     } else {
@@ -368,6 +374,10 @@ void Steps::note_progress(ConnectionId id, Worker& worker) {
         progress.has_onlooker |=
             progress.idle_jumps > 0 && trial_.servers.is_broker(*connection.server);
     }
+    // A service also sends steps of its own when it connects again.
+    if ((connection.reply.changed_data || trial_.record.traits.at(*exchange.step).is_fetch) &&
+        (!trial_.setup.is_application() || trial_.seen.requests.is_of_job(exchange.shape)))
+        note_work(trial_, timeline_, worker);
     worker.forget_polls();
     worker.is_retrying = false;
     progress.moved = progress.last_step = worker.heard = trial_.now();

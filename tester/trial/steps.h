@@ -8,6 +8,7 @@
 
 #include "tester/trial/commit_watch.h"
 #include "tester/trial/requests.h"
+#include "tester/trial/routine_rounds.h"
 
 namespace redeliver::tester {
 
@@ -33,6 +34,9 @@ public:
     /// `before` has the messages' locations before the step, if it has changed a broker's data.
     void finish(ConnectionId id, Worker& worker, const Locations& before, const Messages& moved);
 
+    /// Call it when the trial is over.
+    void end() { rounds_.learn(); }
+
 private:
     void add_server_faults(StepTraits& traits, const model::Server& server, const Worker& worker,
                            const model::Request& request, bool has_message) const;
@@ -57,6 +61,7 @@ private:
     Ledger& ledger_;
     Requests& requests_;
     CommitWatch& commits_;
+    RoutineRounds rounds_{trial_};
     bool matches_batches_ = false;
     std::map<std::pair<std::string, std::uint32_t>, std::uint32_t> batch_occurrences_;
     /// Which process had the first step of each name for a message.

@@ -158,6 +158,8 @@ std::optional<std::string> Supervisor::attend() {
             }
             awaited = awaited.value_or("");
         } else if (worker.is_served() && !has_started(worker)) {
+            // It cannot start before time has passed, which ends the outage.
+            if (trial_.faults.outage) continue;
             awaited = worker.name + " to start";
             if (trial_.record.application) awaited->append(" ").append(worker.start_reason);
         }
@@ -188,7 +190,7 @@ bool Supervisor::has_started(Worker& worker) {
     }
     const auto timeout =
         trial_.setup.start_timeout.value_or(std::max(timing::start_timeout, trial_.setup.patience));
-    if (!worker.is_ready && trial_.now() - worker.started > timeout)
+    if (!worker.is_ready && !trial_.faults.outage && trial_.now() - worker.started > timeout)
         trial_.give_up(why_not_started(worker, timeout));
     return worker.is_ready;
 }

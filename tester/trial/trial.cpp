@@ -93,6 +93,7 @@ void Trial::finish() {
                 "exactly the undecided trials have a reason");
     sim::ensure(!record.was_struck || state_.ahead.empty(), "no fault is left once all have fired");
     timeline_.flush_output();
+    steps_.end();
     injector_.end_all();
     if (state_.plan.is_probe) supervisor_.end_probe();
     state_.pool.find_other_servers(state_.is_baseline());
@@ -100,9 +101,8 @@ void Trial::finish() {
         record.ending == Record::Ending::settled)
         state_.gate.expect_whole_requests();
     ledger_.finish_writes();
-    state_.keep_shortcuts();
     state_.has_marked_workers |= state_.may_workers_be_busy() || requests_.loop().may_go_on();
-    state_.record_times();
+    state_.finish();
     record.later_timers = timekeeper_.later_timers();
     record.took = std::chrono::duration_cast<std::chrono::microseconds>(real_now() - began_);
 }

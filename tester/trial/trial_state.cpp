@@ -44,15 +44,12 @@ void TrialState::forget_last_trial() {
     if (!is_start_up()) effects.read_total([this] { attend("the --effects command"); });
 }
 
-void TrialState::record_times() {
+void TrialState::finish() {
     record.has_worker_clock = pool.has_clock();
     record.within = setup.within;
     if (!record.has_worker_clock) record.delays.clear();
     record.skipped = progress.skipped;
     record.lasted = time() - record.skipped;
-}
-
-void TrialState::keep_shortcuts() {
     memory.end_stretch();
     shortcuts = memory.shortcuts;
 }

@@ -72,10 +72,9 @@ struct TrialState : TrialContext {
 
     /// Before the trial: resets what the servers, the workers and the counters keep for one trial.
     void forget_last_trial();
-    /// When the trial is over: puts its times on the workers' clock into the record.
-    void record_times();
-    /// When the trial is over: passes on what saves later trials time.
-    void keep_shortcuts();
+    /// When the trial is over: puts its times on the workers' clock into the record, and passes on
+    /// what saves later trials time.
+    void finish();
     /// When the trial is over: whether a worker may still be busy with a message that was left.
     bool may_workers_be_busy() const;
 

@@ -28,6 +28,8 @@ NotTestable beyond_reach(const Worker& worker) {
 void Worker::next_trial() {
     last_turn = 0;
     overshoot = {};
+    last_work = {};
+    deaf_for.reset();
     if (!account.is_paying()) account = {};
     in_hand.clear();
     touched.clear();

@@ -77,6 +77,9 @@ struct WorkerProcess : Program {
     std::map<std::size_t, std::size_t> cut_off = {};
     /// A fault has closed a connection, which fails only when the worker uses it again.
     bool may_have_stale_connection = false;
+    /// See stalls.h. The first is on the scale of `TrialState::time`.
+    std::chrono::microseconds last_work{0};
+    std::optional<Milliseconds> deaf_for = {};
     /// A fault has killed one of its processes.
     bool has_lost_child = false;
     /// What `sender_of` has found, by the client's port.

@@ -197,6 +197,12 @@ private:
         note_exited_replica();
     }
 
+    bool is_by_schedule(const Write& write) const {
+        return write.cause == Write::Cause::step && write.step > 0 &&
+               write.step <= record_.steps.size() &&
+               is_of_schedule(record_.steps[write.step - 1], record_);
+    }
+
     /// Each change that is compared counts from the last request before it.
     void measure_delay(const TrialWrites& writes) {
         // A paused process holds its request or its locks for as long as redeliver chooses.
@@ -210,10 +216,11 @@ private:
             // A copy, or an update that changes nothing, comes after the work is done.
             std::size_t last = change.writes.front();
             for (const std::size_t i : change.writes)
-                if (const Write& each = writes.writes[i]; each.before && each.before != each.after)
+                if (const Write& each = writes.writes[i];
+                    each.before && each.before != each.after && !is_by_schedule(each))
                     last = i;
             const Write& write = writes.writes[last];
-            if (!write.clock) continue;
+            if (!write.clock || is_by_schedule(write)) continue;
             const auto at = *write.clock - writes.began;
             std::optional<std::chrono::microseconds> sent;
             for (const Event& event : record_.events)

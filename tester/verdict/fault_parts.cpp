@@ -42,6 +42,7 @@ void drop_violations(Record& record, Rule rule, const std::string& what) {
     record.left.clear();
     record.ended.clear();
     record.deaf.clear();
+    record.held_for.clear();
     excuse(result, rule, what);
 }
 

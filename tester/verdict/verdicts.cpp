@@ -7,6 +7,7 @@
 #include "tester/checks/checks.h"
 #include "tester/endings/questions.h"
 #include "tester/endings/rules.h"
+#include "tester/history/held_request.h"
 #include "tester/history/overlap.h"
 
 namespace redeliver::tester {
@@ -137,8 +138,10 @@ bool Verdicts::needs_two_replicas(const TrialPlan& plan, const Record& record) c
     if (plan.replicated || record.application.value().replicated ||
         !evidence_.facts.replicable.contains(held.service))
         return false;
-    if (!judge(record, {{1, 1}}).empty() || reach_of_rival(record, held) == Reach::step)
-        return false;
+    // A process that has timed out comes to the step again by itself, and that is no overlap.
+    const bool has_met =
+        reach_of_rival(record, held) == Reach::step && !has_given_up_request(record);
+    if (!judge(record, {{1, 1}}).empty() || has_met) return false;
     const auto is_here = [&](const Step& step) {
         return step.service == held.service && step.request == held.request;
     };

@@ -17,7 +17,7 @@ using FirstWorker = WorkersTest;
 TEST_F(FirstWorker, FindsNothingWrongWithRightWorkers) {
     const Finished finished = test("none", {"--without", "outage", "--verbose"});
     EXPECT_EQ(finished.exit_code, 0) << finished.err;
-    EXPECT_THAT(finished.out, AllOf(HasSubstr("5 steps, 3 effects"), HasSubstr("41 of 41 tried"),
+    EXPECT_THAT(finished.out, AllOf(HasSubstr("5 steps, 3 effects"), HasSubstr("42 of 42 tried"),
                                     Not(HasSubstr("undecided")), Not(HasSubstr(" broke ")),
                                     HasSubstr("kinds   killed before, killed after,"),
                                     HasSubstr("passed  XREADGROUP, ")));

@@ -253,7 +253,7 @@ TEST_F(WorkersTest, TellsWhatItHasFoundWhenItIsInterrupted) {
     interrupted.signal_after = "first ";
     const Finished finished = run_program(interrupted);
     EXPECT_EQ(finished.exit_code, 130);
-    EXPECT_THAT(finished.out, AllOf(HasSubstr("of 55 tried"), HasSubstr("\ndamage     o-1"),
+    EXPECT_THAT(finished.out, AllOf(HasSubstr("of 56 tried"), HasSubstr("\ndamage     o-1"),
                                     HasSubstr("--case out/twice-o-1.json")));
 }
 

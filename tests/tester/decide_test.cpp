@@ -422,12 +422,15 @@ const std::vector<Row> rows = {
     {"takes the horizon from the user",
      [](Scene& s) { s.pending().waited(Awaited::recovery, 1min).trial.chosen_horizon = 1min; },
      "end, leaving 1"},
+    {"lets a worker that holds a message reach the broker's consumer timeout",
+     [](Scene& s) { s.pushing().pending().in_hand().waited(Awaited::recovery, 15min); },
+     "jump 30000 ms, overshooting: a worker to recover o-1 from 'orders'"},
     {"leaves a message that is never acknowledged, also if its read is gone",
      [](Scene& s) {
          s.pushing()
              .pending()
              .in_hand()
-             .waited(Awaited::recovery, 15min)
+             .waited(Awaited::recovery, 30min)
              .worker()
              .read_timeout.reset();
      },

@@ -87,7 +87,8 @@ TEST(ChooseFaults, TakesTheTableOfTheBrokerThatTheWorkersRead) {
             if (!general_row(fault) && fault != Fault::slow_reply) names.push_back(fault.name);
         return names;
     };
-    EXPECT_THAT(own_faults(""), ElementsAre("failed", "break during recovery"));
+    EXPECT_THAT(own_faults(""),
+                ElementsAre("failed", "silent connection", "break during recovery"));
     EXPECT_THAT(own_faults(R"("broker": "kafka")"),
                 ElementsAre("failed", "killed late", "expelled", "joined", "slow", "leader moves",
                             "silent connection", "break during recovery"));
@@ -97,7 +98,8 @@ TEST(ChooseFaults, TakesTheTableOfTheBrokerThatTheWorkersRead) {
     EXPECT_THAT(own_faults(R"("broker": "kafka", "producer": true)"),
                 ElementsAre("failed", "leader moves", "silent connection"));
     EXPECT_THAT(own_faults(R"("broker": "sqs", "producer": true)"),
-                ElementsAre("failed", "failed in part", "ignored", "delivered twice", "blocked"));
+                ElementsAre("failed", "failed in part", "ignored", "delivered twice", "blocked",
+                            "silent connection"));
 }
 
 TEST(OptionTable, EveryExampleIsReadAndWrittenAgain) {

@@ -12,8 +12,9 @@ class Refused(Exception):
 
 
 class Redis:
-    def __init__(self, host, port):
+    def __init__(self, host, port, keepalive=True):
         self.address = (host, int(port))
+        self.keepalive = keepalive
         self.socket = None
 
     def __call__(self, *words):
@@ -21,6 +22,10 @@ class Redis:
         try:
             if self.socket is None:
                 self.socket = socket.create_connection(self.address)
+                # A read timeout would also end the reads that are meant to block for ever.
+                self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, self.keepalive)
+                self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, 60)
+                self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPINTVL, 10)
                 self.stream = self.socket.makefile("rb")
             request = b"*%d\r\n" % len(words)
             for word in words:

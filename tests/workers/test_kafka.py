@@ -75,7 +75,7 @@ class Verdicts(WithKafka):
         self.gives(1, ["DEAF"], *ONE, *FAILED, "--first", *consumer("hangs_after_error"))
 
     def test_commit_after_a_timeout_is_no_commit_during_the_work(self):
-        texts = ["LOST", "goes on after an error at POST /charges", "does not get through for a while"]
+        texts = ["LOST", "moves the offset past this message", "does not get through for a while"]
         output = self.gives(1, texts, *ONE, *KILLED_LATE, *consumer("commits_after_timeout"))
         self.assertNotIn("is under way", output)
 

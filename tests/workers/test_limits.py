@@ -148,15 +148,17 @@ class Applications(WithLimits):
         self.assertIn("are not compared (use --scheduled): leader", json.dumps(self.report))
 
     def test_silent_listener_makes_work_late(self):
-        def late_at(*role):
-            self.run_test({"LATE"}, *only("silent-connection"), "--within", "1s", *application(*role))
+        def late_at(kinds, *role):
+            self.run_test(kinds, *only("silent-connection"), "--within", "1s", *application(*role))
             return {each["fault"]["command"] for each in self.report["tried"] if each["outcome"] == "broken"}
 
-        self.assertIn("idle (PostgreSQL)", late_at("listens"))
-        self.assertNotIn("idle (PostgreSQL)", late_at("listens", "right"))
+        self.assertIn("idle (PostgreSQL)", late_at({"LATE", "DEAF"}, "listens"))
+        self.assertNotIn("idle (PostgreSQL)", late_at({"LATE"}, "listens", "right"))
 
-    def test_postgresql_goes_silent_only_on_request(self):
+    def test_steps_of_postgresql_go_silent_only_on_request(self):
         self.run_test(set(), *only("killed-before"), *application("listens", "right"))
         self.assertLess(self.report["longest_delay"]["seconds"], 10)
         output = self.gives(2, [], "--json", *application("listens", "right"))
-        self.assertNotIn('"silent connection"', output)
+        silent = [each["fault"] for each in json.loads(output[output.index("{\n") :])["tried"]]
+        silent = [each["command"] for each in silent if each["kind"] == "silent connection"]
+        self.assertEqual(silent, ["idle (PostgreSQL)"])

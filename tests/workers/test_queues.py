@@ -80,7 +80,7 @@ class RabbitMq(WithQueues):
         self.gives(0, ["passed"], *ONE, "--patience", "2", *KILLED_BEFORE, *on_rabbitmq("retries"))
 
     def test_cancelled_consumer(self):
-        texts = ["DEAF", "takes no more work if the broker cancels"]
+        texts = ["DEAF", "stops taking work if the broker cancels"]
         self.gives(1, texts, *ONE, "--first", "--only", "cancelled", *on_rabbitmq("ignores_cancel"))
 
     def test_poison(self):

@@ -76,10 +76,12 @@ class Overlaps(WithApplication):
             self.assertIn("runs in a second replica of api", found["TWICE"]["sentence"])
         self.gives(0, ["a second replica of services", ": api"], *options, *OVERLAP, "--replicas", "api=1")
 
-    def test_job_that_starts_after_the_hold_is_listed(self):
+    def test_job_that_starts_late(self):
         gap = "races between jobs, because the second job never came"
-        self.gives(0, [gap], *application("delayed/60/read_then_write/{key}"), *OVERLAP)
-        self.finds({"DIFFERENT"}, *application("delayed/5/read_then_write/{key}"), *OVERLAP, "--first")
+        for delay in (5, 60):
+            job = f"delayed/{delay}/read_then_write/{{key}}"
+            self.finds({"DIFFERENT"}, *application(job), *OVERLAP, "--first")
+        self.gives(0, [gap], *application("delayed/60/read_then_write/one"), *OVERLAP)
         self.assertNotIn(gap, self.gives(0, [], *application("delayed/5/one_update/{key}"), *OVERLAP))
 
     def test_deadlock(self):

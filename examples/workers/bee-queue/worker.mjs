@@ -14,7 +14,8 @@ const redis = new Redis(url, {maxRetriesPerRequest: null});
 redis.on("error", report);
 
 // By default, Bee-Queue's client stops reconnecting after an hour, and the worker stays idle for good.
-const connection = {url, connect_timeout: 2 ** 31 - 1};
+// It notices a silent connection only by its keepalive.
+const connection = {url, connect_timeout: 2 ** 31 - 1, socket_initial_delay: 60_000};
 const queue = new Queue("payments", {redis: connection, getEvents: false, sendEvents: false});
 queue.on("error", report);
 queue.process(async (job) => {

@@ -3,14 +3,18 @@
 # mypy: disable-error-code="import-not-found"
 import asyncio
 import os
+import socket
 import sys
 
 from redis.asyncio import Redis
 from saq import Queue
 
 URL = os.environ["REDIS_URL"]
+# Without keepalive, the worker waits for ever on a connection that has gone silent.
+KEEPALIVE = {"socket_keepalive": True, "socket_keepalive_options": {socket.TCP_KEEPIDLE: 60}}
 queue = Queue.from_url(URL)
-redis = Redis.from_url(URL)
+queue.redis.connection_pool.connection_kwargs.update(KEEPALIVE)
+redis = Redis.from_url(URL, **KEEPALIVE)
 
 
 async def pay(_context: object, *, order: str) -> None:

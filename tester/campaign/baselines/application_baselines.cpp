@@ -23,6 +23,9 @@ Record ApplicationBaselines::run(const TrialPlan& plan) {
     for (const std::string& path : job_.data.changed_files())
         job_.evidence->facts().changed_files.insert(path);
     if (!record.steps.empty()) job_.evidence->facts().steps = record.steps;
+    // A probe may end before the schedule's next round.
+    std::erase_if(job_.evidence->facts().steps,
+                  [&](const Step& step) { return is_of_schedule(step, record); });
     parts_.profile.learn_timers(count_timers(job_.pool));
     parts_.roles.scalable = record.application.value().scalable;
     job_.evidence->facts().replicable =
@@ -215,7 +218,8 @@ void ApplicationBaselines::describe(Record& record) const {
     for (auto& [step, traits] : record.traits) {
         Step next = step;
         ++next.occurrence;
-        if (traits.leaves_trace && !record.traits.contains(next)) traits.is_incidental = false;
+        if (traits.leaves_trace && !record.traits.contains(next))
+            traits.is_incidental = traits.is_routine;
     }
     if (job_.setup.is_scheduled) mark_later_runs(record);
     for (std::uint32_t request = 0; request < job_.setup.requests.size(); ++request)

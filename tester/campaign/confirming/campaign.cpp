@@ -12,6 +12,7 @@
 #include "sim/ensure.h"
 #include "tester/campaign/confirming/failing_message.h"
 #include "tester/campaign/confirming/keyless_retries.h"
+#include "tester/campaign/planning/branch_plan.h"
 #include "tester/effects/shown_order.h"
 #include "tester/endings/questions.h"
 #include "tester/messages/request_history.h"
@@ -86,15 +87,14 @@ bool Campaign::make_plan(const std::function<void(Record& first)>& inspect) {
         singles = effects_->sample(singles, plan_.faults_at_all_steps);
         result_.not_sampled = all - singles.size();
     }
-    if (const auto fault = plan_.shows_failing_message
-                               ? plan_failing_message(result_.baseline.points, plan_.expected)
-                               : std::nullopt) {
+    if (plan_.shows_failing_message) {
+        const auto faults = plan_failing_messages(result_.baseline.points, plan_.expected);
         std::vector<PlannedFault> unlisted;
         // After a no, a message that is dropped is a finding, so its trial is like any other.
         if (is_denied(plan_.known.answers(), Claim::may_be_dropped))
-            singles.push_back(*fault);
+            singles.append_range(faults);
         else
-            failing_faults_ = plan_.shard.select({*fault}, unlisted);
+            failing_faults_ = plan_.shard.select(faults, unlisted);
     }
     starts_ = plan_starts(result_.calm, plan_.faults);
     singles_ = plan_.shard.select(singles, result_.whole_plan);
@@ -149,15 +149,16 @@ void Campaign::prove() {
     confirm_postponed();
     if (has_ended_) return;
     unless_stopped([&] {
+        if (!has_enough()) try_failing_messages();
         try_singles();
         drop_irregular_faults();
+        if (!has_enough() && !plan_.has_pairs) try_branches();
         if (!has_enough() && plan_.has_starts) {
             result_.starts.planned = starts_.size();
             try_each(starts_, result_.starts.tried, starts_.size());
         }
         if (!has_enough() && plan_.has_pairs) try_pairs();
         if (!has_enough() && plan_.random > 0) try_random();
-        if (!has_enough()) try_failing_message();
     });
     conclude();
     result_.is_finished = !is_out_of_time_;
@@ -222,15 +223,30 @@ void Campaign::try_singles() {
     if (!has_enough()) try_each(order_.last, result_.tried, singles_.size());
 }
 
-/// This comes last, because it may leave the processes with a job that they retry for ever.
-void Campaign::try_failing_message() {
-    for (const PlannedFault& fault : failing_faults_) {
-        const TrialPlan trial = {.fault = fault};
-        if (!has_time() || !plan_.can_run(trial)) return;
-        const Record record = run_(trial);
-        Tried& tried = result_.failing_message.emplace(Tried{.fault = fault});
-        note_failing_message(record, plan_.known.answers(), tried);
+void Campaign::try_failing_messages() {
+    std::vector<TrialPlan> trials;
+    for (const PlannedFault& fault : failing_faults_) trials.push_back({.fault = fault});
+    plan_.on_queued(trials);
+    for (const TrialPlan& trial : trials) {
+        if (!has_time() || !plan_.can_run(trial)) break;
+        Tried tried = {.fault = *trial.fault};
+        note_failing_message(run_(trial), plan_.known.answers(), tried);
+        result_.failing_messages.push_back(std::move(tried));
     }
+    plan_.on_queued({});
+}
+
+void Campaign::try_branches() {
+    std::vector<TrialPlan> trials =
+        plan_branches(result_.tables.front(), result_.tried, plan_.faults);
+    // Older evidence has no such trials.
+    std::erase_if(trials, [&](const TrialPlan& each) { return !plan_.can_run(each); });
+    result_.pairs.planned = trials.size();
+    try_each(trials, result_.pairs.tried, trials.size());
+    // An error need not lead into the same code each time, and the table then says `not tried`.
+    result_.pairs.planned -= std::erase_if(result_.pairs.tried, [](const Tried& each) {
+        return each.outcome == Outcome::not_reached;
+    });
 }
 
 /// The baselines may all have had a step by chance, such as one of a scheduled job. A fault there
@@ -601,6 +617,7 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
             tried.why = "an accepted message came again and again, which ended the trial early";
         }
     }
+    if (tried.outcome == Outcome::as_promised) tried.why = record.missed_purpose;
     tried.has_one_group = record.has_one_group;
     if (record.shown_order.size() > 1)
         tried.is_overtaken = first_overtaking(record.shown_order).has_value();

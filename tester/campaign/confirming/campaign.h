@@ -22,7 +22,7 @@
 
 namespace redeliver::tester {
 
-/// Trials that need an option: with several faults, or with faults at start-up.
+/// Trials with several faults, or with faults at start-up.
 struct Further {
     std::size_t planned = 0;
     /// Trials that could show nothing new: one of the faults breaks a promise alone, or it would
@@ -119,7 +119,7 @@ struct CampaignPlan {
     /// The request has no key. It is retried if it changes rows that existed before it, and any
     /// damage is then a question.
     bool may_retry_without_key = false;
-    /// One trial of `always fails` shows what becomes of such a message, and has no finding.
+    /// Trials of `always fails` show what becomes of such a message, and have no finding.
     bool shows_failing_message = false;
     ShardFilter shard = {};
     /// Asked before each trial with faults.
@@ -174,6 +174,7 @@ struct CampaignResult {
     /// merge, by any shard.
     std::vector<PlannedFault> untried;
     Further starts;
+    /// Without --faults 2, only those of `plan_branches`.
     Further pairs;
     Further random;
     std::vector<Finding> findings;
@@ -182,8 +183,8 @@ struct CampaignResult {
     std::vector<Finding> examples;
     /// The trial with faults in which a message took longest to take effect, and that message.
     std::optional<Finding> slowest;
-    /// See `CampaignPlan::shows_failing_message`. It counts among no other trials.
-    std::optional<Tried> failing_message;
+    /// See `CampaignPlan::shows_failing_message`. They count among no other trials.
+    std::vector<Tried> failing_messages;
     /// What the user must confirm about the baseline itself.
     std::set<Assumption> baseline_assumptions;
 };

@@ -50,7 +50,8 @@ private:
     bool make_plan(const std::function<void(Record& first)>& inspect);
     void confirm_windows();
     void try_singles();
-    void try_failing_message();
+    void try_failing_messages();
+    void try_branches();
     void conclude();
     void cover_same_kills(const Record& record);
     void cover_failure(const Record& record);
@@ -92,7 +93,7 @@ private:
     /// Only for an application.
     std::optional<EffectPlan> effects_;
     std::vector<PlannedFault> singles_;
-    /// Empty, or the one fault of `CampaignPlan::shows_failing_message`.
+    /// Those of `CampaignPlan::shows_failing_message`.
     std::vector<PlannedFault> failing_faults_;
     std::vector<PlannedFault> starts_;
     TrialOrder order_;

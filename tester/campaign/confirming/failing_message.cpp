@@ -41,23 +41,33 @@ std::pair<RowState, std::string> fate_of(const Record& record, const Step& step)
     if (!result.differences.empty())
         return {RowState::not_required,
                 fmt::format("{}, {}", after, difference_text(result.differences.front()))};
-    if (!record.effects.contains(step.message))
+    const auto lacks_it = [&](const auto& each) { return !each.second.contains(step.message); };
+    if (!record.effects.contains(step.message) ||
+        std::ranges::any_of(record.effects_by_place, lacks_it))
         return {RowState::allowed, "it is gone without a record " + after};
     return {RowState::not_tested, "it has an effect all the same " + after};
 }
 
 }  // namespace
 
-std::optional<PlannedFault> plan_failing_message(const Record& baseline, const Effects& expected) {
+std::vector<PlannedFault> plan_failing_messages(const Record& baseline, const Effects& expected) {
     const std::vector<PlannedFault> faults =
         plan_singles(baseline, {Fault::always_fails}, expected);
     if (faults.empty()) return {};
     // A call is what fails for one message alone in real life, and a read may only fill a cache.
-    return std::ranges::min(faults, {}, [&](const PlannedFault& each) {
+    const auto rank_of = [&](const PlannedFault& each) {
         const StepTraits& traits = baseline.traits.at(each.at);
         return std::pair(traits.access == model::Access::reads,
                          traits.row_of(Fault{"failed"}) == nullptr);
-    });
+    };
+    std::vector<PlannedFault> chosen = {std::ranges::min(faults, {}, rank_of)};
+    for (const PlannedFault& each : faults)
+        if (rank_of(each) == std::pair(false, false) &&
+            !baseline.traits.at(each.at).is_for_broker &&
+            std::ranges::none_of(chosen,
+                                 [&](const auto& known) { return known.at.repeats(each.at); }))
+            chosen.push_back(each);
+    return chosen;
 }
 
 void note_failing_message(const Record& record, const UserAnswers& answers, Tried& tried) {

@@ -44,6 +44,7 @@ void list_requests(const CampaignResult& result, const CampaignPlan& plan, const
     for (const Step& step : result.baseline.points.steps) steps.insert({step.command, step.name()});
     if (plan.has_pairs || plan.random > 0)
         steps.insert(result.recovery_steps.begin(), result.recovery_steps.end());
+    for (const Tried& pair : result.pairs.tried) steps.insert(pair.then.front().at.name());
     add(result.recovery_steps, "steps that come only after a fault (use --faults 2)");
     if (!result.calm.application)
         add(skipped[Skipped::no_message], "requests that belong to no message", false, false);
@@ -79,6 +80,17 @@ void list_faults(const CampaignResult& result, const CampaignPlan& plan,
             missing.insert(fmt::format("'{}'", fault.name));
     if (!missing.empty())
         add("kinds of fault that this program has no step for: " + listed(missing));
+    // One trial that has achieved its purpose is enough.
+    Names missed;
+    for (const Tried& each : result.tried) {
+        const auto has_achieved_it = [&](const Tried& other) {
+            return other.fault.fault == each.fault.fault && other.server == each.server &&
+                   other.has_verdict() && other.why.empty();
+        };
+        if (each.has_verdict() && !each.why.empty() &&
+            std::ranges::none_of(result.tried, has_achieved_it) && missed.insert(each.why).second)
+            gaps.push_back({.kind = Gap::Kind::faults, .text = each.why, .limits_result = true});
+    }
     Names late;
     has_step(result.baseline.points, [&](const Step& step, const StepTraits& traits) {
         if (traits.is_late && !traits.can_undo) late.insert(step.name());
@@ -225,6 +237,9 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
     if (setup.within && !usage.has_worker_clock)
         gaps.push_back({Gap::Kind::faults,
                         "--within cannot be checked, because the workers run in real time", true});
+    if (setup.within && setup.is_scheduled)
+        gaps.push_back(
+            {Gap::Kind::faults, "--within cannot be checked, because all work is scheduled", true});
     if (setup.within && setup.is_kafka())
         gaps.push_back(
             {.kind = Gap::Kind::faults,

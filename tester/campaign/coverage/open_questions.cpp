@@ -58,8 +58,8 @@ std::vector<Question> raise_questions(CampaignResult& campaign, const UserAnswer
     std::vector<Question> all;
     ask_about(assumptions_in(campaign.calm), {}, answers, all);
     ask_about(campaign.baseline_assumptions, {}, answers, all);
-    if (const std::optional<Tried>& trial = campaign.failing_message)
-        ask_about(trial->assumptions, plan_of(*trial), answers, all);
+    for (const Tried& trial : campaign.failing_messages)
+        ask_about(trial.assumptions, plan_of(trial), answers, all);
     for (std::vector<Tried>* const trials :
          {&campaign.tried, &campaign.starts.tried, &campaign.pairs.tried, &campaign.random.tried})
         for (Tried& tried : *trials) {
@@ -76,7 +76,7 @@ std::set<std::string> claims_of(const CampaignResult& campaign) {
     for (const Assumption& each : assumptions_in(campaign.calm)) claims.insert(each.claim);
     for (const Assumption& each : campaign.baseline_assumptions) claims.insert(each.claim);
     std::vector<Tried> trials = every_trial(campaign);
-    if (campaign.failing_message) trials.push_back(*campaign.failing_message);
+    trials.append_range(campaign.failing_messages);
     for (const Tried& tried : trials)
         for (const Assumption& each : tried.assumptions) claims.insert(each.claim);
     return claims;

@@ -16,8 +16,10 @@ namespace redeliver::tester {
 bool has_work_since(const Record& record, std::size_t steps) {
     sim::ensure(steps <= record.steps.size(), "a running trial loses no step");
     return std::any_of(record.steps.begin() + static_cast<std::ptrdiff_t>(steps),
-                       record.steps.end(),
-                       [&](const Step& step) { return !record.traits.at(step).is_late; });
+                       record.steps.end(), [&](const Step& step) {
+                           const StepTraits& traits = record.traits.at(step);
+                           return !traits.is_late && !traits.is_routine;
+                       });
 }
 
 bool has_pending_work(const ApplicationJob& job) {

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "tester/campaign/planning/plans.h"
+#include "tester/durations.h"
 #include "tester/history/delayed_work.h"
 
 namespace redeliver::tester {
@@ -116,7 +117,32 @@ Plans plan_in_work(Fault fault, const Record& baseline, std::uint32_t message, b
     return plans;
 }
 
+/// Whether the step comes so long after its request that no hold could wait for a second one.
+bool comes_late(const Step& step, const Record& baseline) {
+    std::chrono::microseconds sent{0};
+    const auto steps = timed_steps(baseline);
+    const auto own = std::ranges::find(steps, step, &decltype(steps)::value_type::first);
+    if (own == steps.end()) return false;
+    for (const Event* event = baseline.events.data(); event != own->second; ++event)
+        if (event->kind == Event::Kind::published) sent = event->at;
+    return own->second->at - sent > timing::longest_overlap - timing::overlap_in_request;
+}
+
 }  // namespace
+
+Staging staging_of(const PlannedFault& fault, const Record& baseline) {
+    if (fault.fault == Fault::backlog) return staging_of_backlog(fault, baseline);
+    if (fault.fault == Fault::idle_break)
+        return {.strikes_after = middle_of_wait_in(baseline).value_or(Milliseconds())};
+    // A rival with the same key still comes during the hold, because its request may meet the job.
+    if (fault.fault == Fault::requests_overlap)
+        return {.sends_rival_early =
+                    fault.rival == Rival::other_key && comes_late(fault.at, baseline)};
+    if (fault.fault != Fault::deployment) return {};
+    // A jump may double the quiet time, so the middle of the delay could be too late.
+    const DelayedWork work = delayed_work_in(baseline).value_or(DelayedWork());
+    return {.strikes_after = work.began + work.delay / 3};
+}
 
 Plans plan_by_role(Fault fault, const Record& baseline, const std::vector<Fault>& kinds,
                    std::uint32_t message) {

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "tester/campaign/planning/plans.h"
+#include "tester/history/delayed_work.h"
 
 namespace redeliver::tester {
 namespace {
@@ -86,6 +87,7 @@ std::vector<PlannedFault> plan_variant(Fault fault, const Record& baseline, std:
     if (measures_limit(fault)) return plan_limits(fault, baseline, message);
     if (fault == Fault::short_pause) return plan_short_pauses(baseline, message);
     FaultList plans = {{{std::string(idle_step)}, fault}};
+    if (middle_of_wait_in(baseline)) plans.push_back({{std::string(idle_step), message}, fault});
     if (has_schedule(baseline)) plans.push_back({{std::string(schedule_step), 1}, fault});
     return plans;
 }
@@ -96,7 +98,12 @@ std::vector<PlannedFault> plan_idle_silences(const Record& baseline) {
     for (const std::string& server : baseline.silenced_servers)
         if (server != baseline.broker)
             plans.push_back({{idle_step_of(server)}, Fault::silent_connection});
-    if (has_schedule(baseline) && !baseline.silenced_servers.empty())
+    // Watching a schedule takes hours, so it waits for the server's steps to get this fault.
+    const auto can_go_silent = [](const auto& each) {
+        return each.second.row_of(Fault::silent_connection) != nullptr;
+    };
+    if (has_schedule(baseline) && (std::ranges::any_of(baseline.traits, can_go_silent) ||
+                                   baseline.silenced_servers.contains(baseline.broker)))
         plans.push_back({{std::string(schedule_step), 1}, Fault::silent_connection});
     return plans;
 }

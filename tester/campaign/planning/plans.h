@@ -29,6 +29,8 @@ std::vector<PlannedFault> plan_idle_silences(const Record& baseline);
 /// For each service that takes jobs: an error in the first of two jobs, and a kill in the second.
 std::vector<PlannedFault> plan_backlogs(const Record& baseline);
 Staging staging_of_backlog(const PlannedFault& backlog, const Record& baseline);
+/// What a trial with this fault needs to know about the times and the jobs of the baseline.
+Staging staging_of(const PlannedFault& fault, const Record& baseline);
 
 /// Moves the likeliest faults to the front: a kill between a change and the next step that records
 /// it, and the loss of that change's reply.

@@ -68,7 +68,7 @@ public:
         if (campaign_.calm.shown_order.size() > 1 && first_overtaking(campaign_.calm.shown_order))
             overtaking_ = "without a fault";
         for (const Tried& tried : every_trial(campaign_)) add_trial(tried);
-        if (campaign_.failing_message) add_failing_message(*campaign_.failing_message);
+        for (const Tried& tried : campaign_.failing_messages) add_failing_message(tried);
         add_poison_option();
         add_shown_order();
         is_of_application() ? add_places_of_application() : add_places_of_worker();
@@ -288,7 +288,7 @@ private:
         if (subject == Subject::poison && run_.plan.shows_failing_message)
             return !campaign_.baseline.points.has_worker_clock
                        ? "the workers run in real time (use --poison)"
-                   : plan_failing_message(campaign_.baseline.points, run_.plan.expected)
+                   : !plan_failing_messages(campaign_.baseline.points, run_.plan.expected).empty()
                        ? "its trial has not run"
                    : setup.is_application() ? "there is no background job with a step that can fail"
                                             : "no step of the work can fail (use --poison)";

@@ -12,7 +12,6 @@
 #include "tester/campaign/running/application_gaps.h"
 #include "tester/campaign/running/user_commands.h"
 #include "tester/campaign/trials/follow_ups.h"
-#include "tester/history/delayed_work.h"
 #include "tester/process/not_testable.h"
 
 namespace redeliver::tester {
@@ -270,14 +269,9 @@ Staging ApplicationEvaluator::staging_for(const TrialPlan& plan) const {
         return runs->staging(job_.horizon_length());
     const std::vector<const Observation*> baselines =
         job_.evidence->ask([](const Verdicts& all) { return all.references().baselines_of({}); });
-    if (!plan.fault || baselines.empty()) return {.restart_after = timing::margin};
+    if (!plan.fault || baselines.empty()) return {.strikes_after = timing::margin};
     // The plan was made from the second baseline.
-    const Record& baseline = baselines.at(1)->record;
-    if (plan.has(Fault::backlog)) return staging_of_backlog(*plan.fault, baseline);
-    if (!plan.has(Fault::deployment)) return {};
-    // A jump may double the quiet time, so the middle of the delay could be too late.
-    const DelayedWork work = delayed_work_in(baseline).value_or(DelayedWork());
-    return {.restart_after = work.began + work.delay / 3};
+    return staging_of(*plan.fault, baselines.at(1)->record);
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "tester/campaign/running/user_commands.h"
 #include "tester/campaign/state/internal_error.h"
 #include "tester/effects/shown_order.h"
+#include "tester/history/delayed_work.h"
 #include "tester/process/not_testable.h"
 #include "tester/trial/trial.h"
 
@@ -246,6 +247,11 @@ Record ProcessRunner::run_until_unspoilt(const TrialPlan& plan) {
             record = evaluator_->conclude(plan, std::move(record));
         // A worker may handle its first error differently from later ones.
         if (options_.is_exhaustive && plan.fault) can_keep_ = false;
+        // It may also keep a job that has failed for a later attempt.
+        if (plan.has(Fault::always_fails)) {
+            evaluator_->pass_shared_wait();
+            can_keep_ = false;
+        }
         if (!must_repeat_) return record;
     }
 }
@@ -357,6 +363,7 @@ Record ProcessRunner::run_first(const TrialPlan& plan, std::uint32_t messages) {
         set_order_aside(expected(), options_.setup.claims, record);
     calibration_.has_baseline = true;
     calibration_.has_free_sleep = record.has_free_sleep;
+    calibration_.middle_of_wait = middle_of_wait_in(record).value_or(Milliseconds());
     for (const TrialPlan& further : evaluator_->further_baselines(record)) {
         // Its pace says nothing about that of other trials.
         Knowledge before = {calibration_, shortcuts_, seen_.requests};

@@ -11,6 +11,8 @@ std::multiset<std::string> executed_steps(const Record& record) {
         if (event.kind == Kind::asked || event.kind == Kind::delivered ||
             event.kind == Kind::acknowledged)
             names.insert(event.service + " " + event.what);
+    for (const auto& [step, traits] : record.traits)
+        if (traits.is_routine) names.extract(step.service + " " + step.command);
     return names;
 }
 

@@ -49,8 +49,13 @@ std::set<std::string> ServiceRoles::scalable_in(const Record& baseline, const Se
         if (event.connection == 0 ||
             (!active.insert(event.service).second && event.kind != Event::Kind::delivered))
             continue;
-        const bool serves = setup.is_scheduled ? serving_.contains(event.service)
-                                               : reacts || job_runners_.contains(event.service);
+        // It would have reacted at once to a job that was due.
+        const bool polls_quickly = std::ranges::any_of(baseline.traits, [&](const auto& each) {
+            return each.second.is_quick_poll && each.first.service == event.service;
+        });
+        const bool serves = setup.is_scheduled
+                                ? serving_.contains(event.service)
+                                : reacts || polls_quickly || job_runners_.contains(event.service);
         if (serves && may_get_replica(event.service, setup)) names.insert(event.service);
     }
     return names;
