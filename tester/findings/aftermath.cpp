@@ -11,6 +11,7 @@
 
 #include "scenarios/json/printable.h"
 #include "tester/checks/shapes.h"
+#include "tester/durations.h"
 #include "tester/findings/executed_steps.h"
 #include "tester/messages/request_history.h"
 
@@ -94,7 +95,12 @@ public:
             !has_stopped && std::any_of(fault->event, later_.front().event, [&](const Event& each) {
                 return each.kind == Event::Kind::started && each.who == later_.front().event->who;
             });
-        return (has_restarted ? "after a restart, " : "") +
+        // Steps that come so late must not read like a prompt retry.
+        const auto wait =
+            std::chrono::floor<Milliseconds>(later_.front().event->at - fault->event->at);
+        return (wait > timing::longest_stall ? fmt::format("{} later, ", time_text(wait))
+                : has_restarted              ? "after a restart, "
+                                             : "") +
                steps_text(begins_again ? first_unusual() : 0);
     }
 
@@ -224,7 +230,6 @@ std::string acknowledged_loss(const Violation& it) {
 
 /// Polls that find nothing are no steps, so this says no more than that no work was taken.
 std::string endless_wait(const Violation& it) {
-    constexpr std::chrono::minutes long_wait{15};
     const std::vector<Event>& events = it.trial.events;
     const auto fault = std::ranges::find_if(events, [](const Event& each) {
         return each.fault == Fault::silent_connection || each.fault == Fault{"call never answered"};
@@ -232,8 +237,8 @@ std::string endless_wait(const Violation& it) {
     if (fault == events.end() || !is_stall(it.breach.promise)) return {};
     if (const auto& deaf = it.trial.deaf; !deaf.empty() && deaf.front().lasted.count() > 0)
         return fmt::format(
-            "{} waits for {} on a connection to {} that stays open: no timeout or keepalive of its "
-            "own ends that wait",
+            "{} waits for {} on a connection to {} that stays open: it has no timeout or keepalive "
+            "time that is shorter",
             deaf.front().name, time_text(deaf.front().lasted),
             fault->server.empty() ? it.trial.broker : fault->server);
     // The server may still have executed the request at which the connection went silent.
@@ -244,7 +249,7 @@ std::string endless_wait(const Violation& it) {
     });
     const auto wait = std::chrono::floor<std::chrono::milliseconds>(
         (next == events.end() ? events.back().at : next->at) - fault->at);
-    if (wait < long_wait) return {};
+    if (wait < timing::longest_stall) return {};
     return fmt::format(
         "{} waits for {} on a connection that stays open: no timeout leads to a new "
         "attempt in that time",

@@ -65,6 +65,7 @@ class Stalls(WithRows):
         [finding] = self.report(1, *only("failed"), *worker("rabbitmq", "forgets")).findings
         self.assertEqual((finding["what"], finding["shape"]), ("STUCK", "stall"))
         self.assertIn("until the broker's consumer timeout", finding["sentence"])
+        self.assertRegex(finding["next"], "^30 minutes later, ")
 
     def test_missing_nack_after_a_timeout(self):
         self.assertEqual(self.report(1, *only("slow-reply"), *worker("rabbitmq", "forgets")).kinds, {"STUCK"})
