@@ -401,10 +401,19 @@ bool has_right_data(const Record& record) {
 
 bool is_served(const Record& probe, const std::vector<Step>& baseline_steps) {
     const ApplicationResult& result = probe.application.value();
-    if (!result.request_failure.empty() || result.lacks_writes || !probe.effects.contains(1))
+    // How often a schedule writes a row depends on how long the trial lasts.
+    const bool only_lacks_rounds =
+        std::ranges::any_of(probe.traits,
+                            [](const auto& each) { return each.second.is_routine; }) &&
+        std::ranges::none_of(result.differences, [](const TableDifference& table) {
+            return std::ranges::contains(table.details, RowDifference::How::missing,
+                                         &RowDifference::how);
+        });
+    if (!result.request_failure.empty() || (result.lacks_writes && !only_lacks_rounds) ||
+        !probe.effects.contains(1))
         return false;
     // Without a log, a new row that has missed an update only has other values.
-    return result.other_values.empty() ||
+    return (result.other_values.empty() && !result.lacks_writes) ||
            std::ranges::all_of(baseline_steps, [&](const Step& step) {
                return std::ranges::count(probe.steps, step.name(), &Step::name) > 0;
            });

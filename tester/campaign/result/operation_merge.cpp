@@ -24,6 +24,7 @@ void add_campaign(const CampaignResult& own, CampaignResult& whole) {
     append(whole.tables, own.tables);
     append(whole.tried, own.tried);
     append(whole.untried, own.untried);
+    append(whole.failing_messages, own.failing_messages);
     append(whole.findings, own.findings);
     if (own.slowest && (!whole.slowest || own.slowest->delay() > whole.slowest->delay()))
         whole.slowest = own.slowest;
