@@ -81,7 +81,8 @@ CellPattern::CellPattern(const std::vector<const Cell*>& samples) : example_(*sa
     has_duration_ = has_measured_duration(example_);
     if (learn_parents(samples)) return;
     if (learn_time(samples) || (!is_serial && learn_number(samples))) return;
-    if (!is_constant_ || (!time_of(example_) && mentions_today(example_.value, example_.span.from)))
+    if (!is_constant_ || without_ages(example_.value) != example_.value ||
+        (!time_of(example_) && mentions_today(example_.value, example_.span.from)))
         learn_text(samples);
 }
 

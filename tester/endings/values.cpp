@@ -5,6 +5,7 @@
 #include <charconv>
 #include <chrono>
 #include <cmath>
+#include <regex>
 
 #include <fmt/format.h>
 
@@ -99,6 +100,27 @@ bool is_cut_time(std::string_view before, std::string_view after) {
     return before.starts_with(digits) && split_at_zone(before).second == zone;
 }
 
+std::string without_ages(std::string_view text) {
+    // Django puts a no-break space before the unit. A `now` that follows a word is no age.
+    static const std::regex age(
+        R"(\b(?:an?|\d+)(?: |\xC2\xA0)(?:second|minute|hour|day)s? ago$|((?:^|[:>\n]) *)now$)");
+    // Searching a whole mail would be slow, so only the text before each last word is searched.
+    constexpr std::size_t longest = 40;
+    std::string plain;
+    std::size_t copied = 0;
+    for (std::size_t end = 3; end <= text.size(); ++end) {
+        if (const std::string_view word = text.substr(end - 3, 3);
+            (word != "ago" && word != "now") ||
+            (end < text.size() && std::isalnum(static_cast<unsigned char>(text[end])) != 0))
+            continue;
+        const std::size_t from = std::max(copied, end - std::min(end, longest));
+        plain += text.substr(copied, from - copied);
+        plain += std::regex_replace(std::string(text.substr(from, end - from)), age, "$1<time>");
+        copied = end;
+    }
+    return plain.append(text.substr(copied));
+}
+
 std::string without_times(std::string_view text) {
     std::string plain;
     while (!text.empty()) {
@@ -106,7 +128,7 @@ std::string without_times(std::string_view text) {
         plain += size > 0 ? "<time>" : text.substr(0, 1);
         text.remove_prefix(std::max<std::size_t>(size, 1));
     }
-    return plain;
+    return without_ages(plain);
 }
 
 bool mentions_today(std::string_view text, double now) {

@@ -22,7 +22,9 @@ double seconds_since_1970(std::chrono::system_clock::time_point time);
 std::optional<double> time_in(std::string_view text, double now);
 /// Whether `after` is the ISO time `before` with fewer digits of its second.
 bool is_cut_time(std::string_view before, std::string_view after);
-/// `<time>` for each ISO date, with the time of day and the zone that follow it.
+/// `<time>` for each age in English, such as `2 seconds ago` or `now`.
+std::string without_ages(std::string_view text);
+/// The same, and for each ISO date, with the time of day and the zone that follow it.
 std::string without_times(std::string_view text);
 /// Whether the text has an ISO date that is today in some time zone.
 bool mentions_today(std::string_view text, double now);

@@ -131,6 +131,18 @@ TEST(Endings, AWordThatVariesMatchesAnyWordAndHidesNoOther) {
             {{mail("Order 17 costs 19.98 euros")}, "DIFFERENT"}});
 }
 
+TEST(Endings, AnAgeInATextIsATime) {
+    const auto alert = [](std::string_view age, int pings = 1) {
+        return Writes{mail(fmt::format("Last ping: {}, of {}. Act now", age, pings))};
+    };
+    expect(evidence_of([&](int) { return alert("2\u00A0seconds ago"); }),
+           {{alert("now"), ""},
+            {alert("a second ago"), ""},
+            {alert("16 minutes ago"), ""},
+            {alert("never"), "DIFFERENT"},
+            {alert("now", 2), "DIFFERENT"}});
+}
+
 TEST(Endings, EachDistinctMessageMustComeAtLeastOnce) {
     expect(evidence_of([](int) {
                return Writes{event("paid"), event("shipped")};
