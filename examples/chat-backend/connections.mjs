@@ -5,7 +5,7 @@ import pg from "pg";
 
 export const STREAM = "chat:messages";
 
-export const redis = new Redis(process.env.REDIS_URL ?? "redis://127.0.0.1:6379");
+export const redis = new Redis(process.env.REDIS_URL ?? "redis://127.0.0.1:6379", {keepAlive: 60_000});
 redis.on("error", (error) => console.error("Redis:", error.message));
 
 export const db = new pg.Pool({

@@ -19,7 +19,7 @@ def worker(*arguments):
 
 
 def listener(*habits):
-    request = ("--request", "psql -q \"$DATABASE_URL\" -c \"insert into jobs values ('{key}')\"")
+    request = ("--request", 'psql -q "$DATABASE_URL" -c "insert into jobs values (\'{key}\')"')
     return (*service("runner", PROGRAMS, "listener", *habits), *new_database(JOBS), *request, "--jobs", "1")
 
 

@@ -17,7 +17,10 @@ app.conf.update(
     task_reject_on_worker_lost=True,
     broker_connection_retry_on_startup=True,
     # Without keepalive, the worker waits for ever on a connection that has gone silent.
-    broker_transport_options={"socket_keepalive": True, "socket_keepalive_options": {socket.TCP_KEEPIDLE: 60}},
+    broker_transport_options={
+        "socket_keepalive": True,
+        "socket_keepalive_options": {socket.TCP_KEEPIDLE: 60},
+    },
 )
 # Retry the write for two minutes. Celery cannot enqueue a retry of its own while Redis is down.
 redis = Redis.from_url(URL, retry=Retry(ConstantBackoff(5), 24), retry_on_error=[RedisError])

@@ -17,7 +17,7 @@ constexpr std::array plain_assignors = {"range"sv, "roundrobin"sv, "RoundRobinAs
 constexpr std::string_view empty_assignment = "\0\0\0\0\0\0\0\0\0\0"sv;
 
 /// Whether two members of the group subscribe to the same topics.
-bool read_the_same(Node& node, const std::string& name, const std::string& one,
+bool read_the_same(const Node& node, const std::string& name, const std::string& one,
                    const std::string& other) {
     std::set<std::vector<std::string>> subscriptions;
     for (const GroupDescription& group : node.groups.describe())

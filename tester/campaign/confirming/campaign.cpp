@@ -225,6 +225,7 @@ void Campaign::try_singles() {
 
 void Campaign::try_failing_messages() {
     std::vector<TrialPlan> trials;
+    trials.reserve(failing_faults_.size());
     for (const PlannedFault& fault : failing_faults_) trials.push_back({.fault = fault});
     plan_.on_queued(trials);
     for (const TrialPlan& trial : trials) {

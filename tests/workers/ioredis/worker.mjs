@@ -18,7 +18,7 @@ const [mistake, name] = process.argv.slice(2);
 const has = (other) => mistake === other;
 const stream = 'orders';
 const group = 'billing';
-const redis = new Redis(process.env.REDIS_URL, has('ends_when_cut') ? { retryStrategy: null } : {});
+const redis = new Redis(process.env.REDIS_URL, { keepAlive: 60_000, ...(has('ends_when_cut') ? { retryStrategy: null } : {}) });
 redis.on('error', (error) => console.log(error.message));
 
 let isStopping = false;

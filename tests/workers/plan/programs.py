@@ -38,11 +38,13 @@ def rabbitmq():
             if "forgets" in habits:
                 return
             if attempts == 5:
-                return channel.basic_reject(method.delivery_tag, requeue=False)
+                channel.basic_reject(method.delivery_tag, requeue=False)
+                return
             channel.connection.sleep(20 * 60 if "ponders" in habits else 30)
             if "acks_first" in habits:
                 channel.basic_ack(method.delivery_tag)
-                return channel.basic_publish(*again)
+                channel.basic_publish(*again)
+                return
             channel.basic_publish(*again)
         channel.basic_ack(method.delivery_tag)
 
@@ -164,7 +166,9 @@ def reminds():
             for job in store.zrangebyscore("due", 0, time.time()):
                 call("/reminders", job)
                 store.zrem("due", job)
-            wait = next((int(due - time.time()) + 1 for _, due in store.zrange("due", 0, 0, withscores=True)), 0)
+            wait = next(
+                (int(due - time.time()) + 1 for _, due in store.zrange("due", 0, 0, withscores=True)), 0
+            )
 
 
 def kafka():
