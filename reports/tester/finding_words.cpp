@@ -348,7 +348,7 @@ bool is_in_same_code(const FindingReport& one, const FindingReport& other) {
         return false;
     if (!first.shape())
         return first.lane.kind == second.lane.kind && first.damage == second.damage &&
-               one.when == other.when;
+               first.trials.front().fault.at.command == second.trials.front().fault.at.command;
     const auto has_same_lines = [&](std::size_t lines) {
         return !one.source.empty() && std::ranges::equal(one.source | std::views::take(lines),
                                                          other.source | std::views::take(lines), {},

@@ -69,8 +69,16 @@ bool Verdicts::may_be_unwatched_job(const Observation& trial, const Ending& endi
     const auto moves_schedule = [&](const RowDifference& row) {
         return is_elsewhere(row) && row.operation != Operation::insert;
     };
+    // What the same fault also leaves in fresh processes is no rare race.
+    const auto recurs = [&](const RowDifference& row) {
+        return std::ranges::any_of(evidence_.trials(), [&](const Observation& each) {
+            return each.plan.confirms && faults_of(each.plan) == faults_of(trial.plan) &&
+                   std::ranges::contains(ending_of(each).rows, row);
+        });
+    };
     const auto is_about_request = [&](const RowDifference& row) {
-        return is_elsewhere(row) && std::ranges::any_of(row.cells, [](const auto& cell) {
+        return is_elsewhere(row) && !recurs(row) &&
+               std::ranges::any_of(row.cells, [](const auto& cell) {
                    return has_key_mark(cell.second) || cell.second.starts_with("<new ");
                });
     };

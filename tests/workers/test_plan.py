@@ -101,6 +101,12 @@ class LateWork(WithRows):
         self.assertIn("while delayed work waits", finding["when"])
         self.gives(0, ["passed"], *options, *delayed(3600, "reminds"))
 
+    def test_endless_schedule_gets_faults_in_its_first_rounds_only(self):
+        tried = self.report(0, *only("killed-before"), *delayed(0, "polls")).document["tried"]
+        occurrences = {each["fault"]["occurrence"] for each in tried}
+        self.assertIn("POST /greetings", {each["fault"]["command"] for each in tried})
+        self.assertLessEqual(occurrences, {1, 2})
+
     def test_job_that_starts_late_overlaps(self):
         options = only("requests-overlap")
         self.assertEqual(self.report(1, *options, *delayed(60, "deposits")).kinds, {"DIFFERENT"})

@@ -50,7 +50,11 @@ Record ApplicationBaselines::run_first_again() {
 }
 
 Record ApplicationBaselines::run_slow() try {
-    return run({.is_slow = true});
+    const std::set<std::string> known = job_.context.calibration.endless_steps;
+    Record record = run({.is_slow = true});
+    // The trial that finds an endless schedule lasts far longer than any other will.
+    if (known == job_.context.calibration.endless_steps || job_.host.must_repeat()) return record;
+    return run_first_again();
 } catch (const NotTestable&) {
     // The token of a login may have expired during the wait for its jobs.
     if (!parts_.scripts.stop_waiting_for_jobs()) throw;

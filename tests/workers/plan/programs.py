@@ -171,6 +171,19 @@ def reminds():
             )
 
 
+def polls():
+    """Refreshes each subscription every hour for ever, and greets a new one once."""
+    store, failure = connect_to_redis()
+    while True:
+        with contextlib.suppress(failure, OSError):
+            for feed in store.zrangebyscore("due", 0, time.time()):
+                if not store.exists(f"greeted:{feed}"):
+                    call("/greetings", feed)
+                    store.set(f"greeted:{feed}", 1)
+                store.zadd("due", {feed: time.time() + 3600})
+        time.sleep(600)
+
+
 def kafka():
     """Sends its rows in batches. With `flushes`, it also does so before it gives up a partition."""
     from confluent_kafka import Consumer, KafkaException
