@@ -80,7 +80,7 @@ class Shop(WithApplication):
             ("api", "HALF DONE", "gap"): r"execute\(insert, order\) \| .*insert into requests",
             ("api", "TWICE", "race"): r"select from requests .* \| .*insert into requests",
             ("relay", "LOST", "gap"): r"execute\(take\): \| .*basic_publish",
-            ("relay", "ENDED", "stall"): "basic_publish",
+            ("relay", "ENDED", "stall"): r"execute\(take\)",
             ("billing", "TWICE", "repeat"): r"update customers .* \| .*basic_ack",
             ("billing", "STUCK", "stall"): "update customers",
             ("billing", "ENDED", "stall"): r"channel.consume|basic_ack",

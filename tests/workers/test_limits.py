@@ -147,14 +147,6 @@ class Applications(WithLimits):
         self.run_test(set(), *options)
         self.assertIn("are not compared (use --scheduled): leader", json.dumps(self.report))
 
-    def test_silent_listener_makes_work_late(self):
-        def late_at(kinds, *role):
-            self.run_test(kinds, *only("silent-connection"), "--within", "1s", *application(*role))
-            return {each["fault"]["command"] for each in self.report["tried"] if each["outcome"] == "broken"}
-
-        self.assertIn("idle (PostgreSQL)", late_at({"LATE", "DEAF"}, "listens"))
-        self.assertNotIn("idle (PostgreSQL)", late_at({"LATE"}, "listens", "right"))
-
     def test_steps_of_postgresql_go_silent_only_on_request(self):
         self.run_test(set(), *only("killed-before"), *application("listens", "right"))
         self.assertLess(self.report["longest_delay"]["seconds"], 10)

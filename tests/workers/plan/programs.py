@@ -129,8 +129,8 @@ def web():
 
     class Handler(BaseHTTPRequestHandler):
         def do_POST(self):
-            store.zadd("due", {self.path[1:]: time.time() + int(habits[0])}, nx=True)
-            store.rpush("wake", 1)
+            due = {self.path[1:]: time.time() + int(habits[0])}
+            store.pipeline().zadd("due", due, nx=True).rpush("wake", 1).execute()
             self.send_response(202)
             self.end_headers()
 
