@@ -39,7 +39,7 @@ std::span<const model::WorkerFault> postgres_faults();
 /// Only `silent connection`.
 std::span<const model::WorkerFault> other_database_faults();
 
-/// These stand in for a `silent connection` that gets no steps. The first strikes all connections
+/// These stand in for a `silent connection` that gets no steps. The first affects all connections
 /// to a broker, and the second those that poll or listen.
 extern const model::WorkerFault silence_of_idle_broker;
 extern const model::WorkerFault silence_of_listeners;

@@ -419,7 +419,7 @@ void Injector::end_outage() {
         outage.server_name;
     for (Worker& worker : trial_.pool.workers())
         if (worker.child && worker.broker == outage.server) trial_.disturb(worker);
-    // The time for a start begins anew, because the outage may have kept it from connecting.
+    // The time for a start begins again, because the outage may have kept it from connecting.
     for (Worker& worker : trial_.pool.workers())
         if (worker.is_served() && !worker.is_ready) worker.started = trial_.now();
     for (const std::size_t index : outage.absent)
