@@ -205,7 +205,7 @@ class Libraries(WithExample):
 
     def test_rq_1_10_0_strands_a_job(self):
         self.install_python("rq", "requirements-old.txt")
-        self.check("right", {"STUCK"})
+        self.check("right", {"STUCK", "DEAF"})
 
     def test_saq(self):
         self.install_python("saq")
