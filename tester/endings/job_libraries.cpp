@@ -240,6 +240,15 @@ void recognise_libraries(const std::vector<const TrialWrites*>& trials,
     recognise_libraries(places, roles);
 }
 
+bool has_job_that_polls_recover(const TrialWrites& trial) {
+    ColumnRoles roles;
+    recognise_libraries({&trial}, {}, roles);
+    std::erase_if(roles.libraries, [](const JobLibrary* each) { return !each->recovers_by_polls; });
+    return !roles.libraries.empty() &&
+           std::ranges::any_of(net_changes(trial, std::vector(trial.writes.size(), true), roles),
+                               [&](const Change& each) { return library_of(roles, each.place); });
+}
+
 const JobLibrary* library_of(const ColumnRoles& roles, const std::string& place) {
     for (const JobLibrary* const library : roles.libraries)
         if (is_ignored(library->storage, place)) return library;

@@ -45,6 +45,9 @@ void recognise_libraries(const std::vector<const TrialWrites*>& trials,
 std::set<std::string> keep_unfinished_jobs(const TrialWrites& trial, const ColumnRoles& roles,
                                            std::vector<Change>& changes);
 
+/// Whether the trial has left a job unfinished in a library that `recovers_by_polls`.
+bool has_job_that_polls_recover(const TrialWrites& trial);
+
 /// Null unless the place is the storage of a library that was recognised.
 const JobLibrary* library_of(const ColumnRoles& roles, const std::string& place);
 

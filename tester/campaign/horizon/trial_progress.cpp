@@ -38,7 +38,7 @@ bool TrialProgress::update(const Record& so_far, bool may_shorten) {
         const bool has_worked =
             has_work_since(so_far, std::exchange(seen_steps_, so_far.steps.size()));
         has_late_work = has_worked && status_.is_finished && !has_run_scheduled_job(so_far);
-        status_.needs_many_polls = plan_.fault && needs_many_polls(so_far);
+        status_.needs_many_polls = needs_many_polls(so_far);
         status_.is_finished = is_finished(so_far);
         status_.has_repeated_write =
             plan_.confirms && status_.is_finished && has_repeated_write(so_far);
@@ -128,7 +128,8 @@ bool TrialProgress::has_run_scheduled_job(const Record& so_far) const {
 
 bool TrialProgress::needs_many_polls(const Record& so_far) const {
     const References::Pointer known = job_.evidence->reference();
-    if (!known || !so_far.was_struck) return false;
+    // The library may also take a job from a live worker, which only a baseline can show.
+    if (!known) return has_job_that_polls_recover(job_.recorder.so_far(so_far));
     return std::ranges::any_of(known->roles().libraries, &JobLibrary::recovers_by_polls) &&
            !compare(*known, job_.recorder.so_far(so_far), {}).unfinished_jobs.empty();
 }
