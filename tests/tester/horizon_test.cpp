@@ -110,8 +110,9 @@ TEST_F(HorizonTest, EndsATrialWhoseJumpsStayShortAndLeavesItToTheSharedWait) {
 
 TEST_F(HorizonTest, EndsAProbeWithItsWorkUnlessRequestsNeedAPause) {
     EXPECT_EQ(policy_of({.is_probe = true}), JumpPolicy::end_trial);
-    it.facts.profile.needs_pause = true;
-    EXPECT_EQ(policy_of({.is_probe = true}), JumpPolicy::long_jumps);
+    it.facts.profile.jumps_of_pause = 20;
+    EXPECT_EQ(policy_of({.is_probe = true}, 10), JumpPolicy::long_jumps);
+    EXPECT_EQ(policy_of({.is_probe = true}, 30), JumpPolicy::end_trial);
 }
 
 TEST_F(HorizonTest, ShortensNoConfirmationAndNoFirstBaseline) {

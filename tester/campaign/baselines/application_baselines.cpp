@@ -176,18 +176,25 @@ void ApplicationBaselines::try_kept_processes() {
 /// A probe ends with its work, so the next trial's request comes right after it.
 void ApplicationBaselines::check_for_pause(const Record& fresh, const Record& kept) {
     const TrialPlan probe = {.is_probe = true};
-    parts_.profile.needs_pause = false;
+    RequestProfile& profile = parts_.profile;
+    profile.jumps_of_pause = 0;
     if (!parts_.horizon.may_shorten(probe) || job_.setup.is_scheduled) return;
-    const Record first = parts_.processes.run({.plan = probe}).record;
-    Record next;
-    parts_.horizon.repeat_baselines(fresh, kept, [&] { next = parts_.processes.run({}).record; });
-    parts_.profile.needs_pause =
-        !job_.evidence->ends_like_baseline(next) ||
-        next.steps.size() < std::max(first.steps.size(), parts_.profile.step_count());
-    if (parts_.profile.needs_pause)
+    // Where jumps are short, a whole horizon takes hundreds of them, and most caches expire sooner.
+    constexpr int short_pause = 60;
+    for (const int jumps : {0, short_pause}) {
+        profile.jumps_of_pause = jumps;
+        const Record first = parts_.processes.run({.plan = probe}).record;
+        Record next;
+        parts_.horizon.repeat_baselines(fresh, kept,
+                                        [&] { next = parts_.processes.run({}).record; });
+        if (job_.evidence->ends_like_baseline(next) &&
+            next.steps.size() >= std::max(first.steps.size(), profile.step_count())) {
+            spares_.emplace(Processes::kept, next);
+            return;
+        }
         parts_.processes.set_needs_check(true);
-    else
-        spares_.emplace(Processes::kept, next);
+    }
+    profile.jumps_of_pause = RequestProfile::whole_horizon;
 }
 
 std::optional<Record> ApplicationBaselines::take_spare(Processes which) {

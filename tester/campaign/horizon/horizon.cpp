@@ -115,7 +115,7 @@ JumpPolicy Horizon::choose_policy(const TrialPlan& plan,
         const bool is_early = 4 * (status.time_in_state + timing::before_long_jumps) < shortest;
         return ends_process(*plan.fault) && is_early ? long_jumps : by_plan;
     }
-    if (profile_.needs_pause) return long_jumps;
+    if (status.jumps < profile_.jumps_of_pause) return long_jumps;
     if (plan.is_probe) return end_trial;
     const bool are_jumps_short =
         status.jumps >= enough_jumps && status.time_in_state < job_.horizon_length() / 4;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <limits>
 
 #include "tester/campaign/state/data_shapes.h"
 #include "tester/history/record.h"
@@ -27,8 +28,10 @@ public:
     bool has_shape(const std::string& shape) const { return final_shapes_.contains(shape); }
     bool has_new_timer(const TimerCounts& counts) const;
 
-    /// A request goes differently right after another one, as behind a cache or a rate limit.
-    bool needs_pause = false;
+    /// A request may go differently right after another one, as behind a cache or a rate limit.
+    /// A trial then goes on for so many jumps after its work.
+    static constexpr int whole_horizon = std::numeric_limits<int>::max();
+    int jumps_of_pause = 0;
 
 private:
     std::multiset<std::string> steps_;
