@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "tester/durations.h"
 #include "tester/endings/comparison.h"
 
 namespace redeliver::tester {
@@ -150,6 +151,25 @@ std::set<std::string> hidden_by_background(const Reference& reference, const Tri
     return names;
 }
 
+/// The places that only one baseline has written, long after its request and without its key. A
+/// nightly job does that to whichever baseline passes midnight.
+std::set<std::string> places_of_rare_jobs(const std::vector<TrialWrites>& baselines) {
+    std::map<std::string, std::set<const TrialWrites*>> writers;
+    std::set<std::string> of_request;
+    for (const TrialWrites& trial : baselines)
+        for (const Write& write : trial.writes) {
+            writers[write.place].insert(&trial);
+            const auto has_key = [&](const auto& cell) { return cell.second.contains(trial.key); };
+            if (write.clock.value_or(trial.began) < trial.began + timing::long_timer ||
+                std::ranges::any_of(write.after.value_or(Row()), has_key))
+                of_request.insert(write.place);
+        }
+    std::set<std::string> places;
+    for (const auto& [place, trials] : writers)
+        if (trials.size() == 1 && !of_request.contains(place)) places.insert(place);
+    return places;
+}
+
 }  // namespace
 
 BlindSpots blind_spots_of(const Reference& reference) {
@@ -161,6 +181,12 @@ BlindSpots blind_spots_of(const Reference& reference) {
         for (const std::string& name : hidden_by_background(reference, trial))
             if (++hidden[name] == baselines.size()) spots.serious.insert(name);
     }
+    for (const std::string& place : places_of_rare_jobs(baselines))
+        std::erase_if(spots.serious, [&](const std::string& name) {
+            const bool is_of_job = name == place || name.starts_with(place + ".");
+            if (is_of_job) spots.others.insert(name);
+            return is_of_job;
+        });
     std::erase_if(spots.others,
                   [&](const std::string& name) { return spots.serious.contains(name); });
     return spots;

@@ -200,6 +200,13 @@ TEST(Endings, WhatCannotBeToldFromTheBackgroundOrFromChanceIsNamed) {
         return n == 2 ? Writes{order(n), ledger(1, 1)} : Writes{order(n)};
     });
     EXPECT_THAT(blind_spots_of(Reference(evidence)).serious, ElementsAre("ledger"));
+
+    // An hour after the request, the same row is taken for that of a nightly job.
+    for (TrialWrites& each : evidence.baselines)
+        if (each.writes.size() > 1) each.writes.back().clock = each.began + std::chrono::hours(1);
+    const BlindSpots spots = blind_spots_of(Reference(evidence));
+    EXPECT_THAT(spots.serious, IsEmpty());
+    EXPECT_TRUE(spots.others.contains("ledger"));
 }
 
 TEST(Endings, EqualRowsOfDifferentWritersAreTwiceWithoutAnyFault) {
