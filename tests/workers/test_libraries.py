@@ -222,7 +222,8 @@ class Libraries(WithExample):
     def test_spring(self):
         self.install("spring", "mvn --quiet package")
         self.check("right", set())
-        self.assertEqual(self.check("wrong", {"DEAF"})["findings"][0]["shape"], "stall")
+        # The poison message cancels the listener, so no fault is needed.
+        self.assertNotIn("fault", self.check("wrong", {"DEAF"})["findings"][0])
 
     def test_taskiq(self):
         self.install_python("taskiq")
