@@ -41,6 +41,9 @@ public:
     /// Whether some broken promise was not explained, or not to the end, as the patience ended.
     bool ran_out() const { return investigator_.ran_out(); }
 
+    /// `redeliver COMMAND STORY --seed SEED` with the settings.
+    std::string by_seed(std::string_view command, const Selected& story, std::uint64_t seed) const;
+
 private:
     /// `first` is of the surprises that one seed shows, or no single one does.
     reports::Replays replays_of(const Selected& story, const scenarios::StoryResult& result,
@@ -55,8 +58,6 @@ private:
     void write(const std::function<void()>& what);
     std::filesystem::path path_of(const Selected& story, std::uint64_t seed,
                                   std::string_view file) const;
-    /// `redeliver COMMAND STORY --seed SEED` with the settings.
-    std::string by_seed(std::string_view command, const Selected& story, std::uint64_t seed) const;
 
     std::optional<std::filesystem::path> folder_;
     std::set<std::filesystem::path> cases_;  ///< That were written.

@@ -358,6 +358,12 @@ private:
             text += told.text;
             told_of.push_back({stories_[i].scenario, results_[i], std::move(told.findings),
                                command(stories_[i]), guards_[i]});
+            for (const scenarios::PromiseResult& promise : results_[i].promises)
+                if (promise.expected != scenarios::Expected::nothing &&
+                    promise.first_violating_seed)
+                    told_of.back().replays.push_back(
+                        {std::string(promise.name),
+                         findings_.by_seed("replay", stories_[i], *promise.first_violating_seed)});
         }
         return told_of;
     }

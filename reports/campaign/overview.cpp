@@ -99,7 +99,8 @@ std::string overview_page(std::string_view title, std::string_view html) {
          fmt::format("<style>\n{}{}</style>", page_file(scenarios::embedded_page(), "report.css"),
                      page_file(own, "overview.css")));
     fill(page, "<!-- script -->",
-         fmt::format("<script>\n{}</script>", page_file(own, "overview.js")));
+         fmt::format("<script>\n{}{}</script>", page_file(own, "overview.js"),
+                     page_file(scenarios::embedded_page(), "fit_tables.js")));
     fill(page, "<!-- body -->", html);
     return page;
 }

@@ -22,6 +22,8 @@ struct StoryReport {
     std::string command;            ///< Runs this story again in the same way.
     /// Of a story that is as expected: unwritten values without which it would not be.
     std::optional<scenarios::Guards> guards = {};
+    /// For each promise of the story that has broken, expectedly or not: its first such trial.
+    std::vector<Command> replays = {};
 };
 
 /// All stories of one call.

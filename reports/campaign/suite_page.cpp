@@ -1,8 +1,10 @@
 // The page of all stories of a run: what is not as expected first.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 
 #include "reports/campaign/bug_bench.h"
 #include "reports/campaign/overview.h"
@@ -46,8 +48,8 @@ Headline headline_of(const Suite& suite, const std::vector<const StoryReport*>& 
                                         : Outcome::inconclusive,
         .sentence = totals_sentence(totals),
         .about =
-            "A story injects faults into a system of gateways, a stream, workers and a database, "
-            "with many seeds. It states which promises must hold and which must break.",
+            "A story injects faults into a simulated system, with many seeds. It states which "
+            "promises must hold and which must break.",
         .facts = {{"trials", grouped(totals.trials)},
                   {"seconds", fmt::format("{:.1f}", totals.seconds)},
                   {"trials a second", "-"},
@@ -80,13 +82,23 @@ std::string number_cell(std::uint64_t number, std::string_view css = "") {
     return fmt::format("<td{}>{}</td>", css, grouped(number));
 }
 
-std::string promise_row(const PromiseResult& promise) {
+/// A name as it is typed, and below it the sentence that says what it means.
+std::string named_html(std::string_view name, std::string_view meaning) {
+    return fmt::format("<code>{}</code> <span class=\"meaning\">{}</span>", markup_text(name),
+                       markup_text(meaning));
+}
+
+std::string promise_row(const PromiseResult& promise, const scenarios::SystemKind& system) {
+    const auto info =
+        std::ranges::find(system.promises(), promise.name, &properties::PromiseInfo::name);
+    const std::string name =
+        named_html(promise.name, info == system.promises().end() ? "" : info->promise);
     const bool is_breach = promise.expected == Expected::holds && promise.violated > 0;
     const std::string_view said = promise.expected == Expected::holds    ? "holds"
                                   : promise.expected == Expected::breaks ? "breaks"
                                                                          : "";
     return fmt::format("<tr{}><td>{}</td><td>{}</td>{}{}{}{}{}</tr>\n",
-                       said.empty() ? "" : " class=\"judged\"", promise.name, said,
+                       said.empty() ? "" : " class=\"judged\"", name, said,
                        number_cell(promise.held),
                        number_cell(promise.violated, is_breach ? " class=\"bad\"" : ""),
                        number_cell(promise.vacuous), number_cell(promise.inconclusive),
@@ -94,27 +106,44 @@ std::string promise_row(const PromiseResult& promise) {
 }
 
 /// What the story speaks of comes first.
-std::string promises_html(const StoryResult& result) {
+std::string promises_html(const StoryReport& report) {
     std::string html =
         "<table class=\"rates\"><tr><th>promise</th><th>the story says</th><th>held</th>"
         "<th>broke</th><th>not tested</th><th>cut off</th><th>excused</th></tr>\n";
     for (const bool is_judged : {true, false})
-        for (const PromiseResult& promise : result.promises)
-            if ((promise.expected != Expected::nothing) == is_judged) html += promise_row(promise);
+        for (const PromiseResult& promise : report.result.promises)
+            if ((promise.expected != Expected::nothing) == is_judged)
+                html += promise_row(promise, system_of(report.story));
     return html + "</table>\n";
 }
 
 std::string paths_html(const StoryReport& report) {
     const std::vector<std::string>& wanted = report.story.expect.reaches;
-    std::string html =
-        "<p class=\"reached\">Rare paths, with the number of seeds that reached each:";
+    const auto known = system_of(report.story).rare_paths();
+    std::string html;
     for (const scenarios::ReachedPath& path : report.result.reached) {
         const bool is_wanted = std::ranges::count(wanted, path.name) > 0;
         if (path.count == 0 && !is_wanted) continue;
-        html += fmt::format(" <span{}>{} <b>{}</b></span>", is_wanted ? " class=\"wanted\"" : "",
-                            path.name, grouped(path.count));
+        const auto info = std::ranges::find(known, path.name, &properties::RarePathInfo::name);
+        html += fmt::format("<li{}><b>{}</b> {}</li>\n", is_wanted ? " class=\"wanted\"" : "",
+                            grouped(path.count),
+                            markup_text(info == known.end() ? path.name : info->meaning));
     }
-    return html + "</p>\n";
+    if (html.empty()) return {};
+    return "<div class=\"reached\">Rare paths, with the number of seeds that reached each:<ul>\n" +
+           html + "</ul></div>\n";
+}
+
+/// The system and its kinds of server, by which a reader searches for stories.
+std::string system_html(const scenarios::Scenario& story) {
+    const scenarios::SystemKind& system = system_of(story);
+    std::set<std::string> servers;
+    for (const scenarios::Member& member : system.members(story))
+        if (member.role == scenarios::Role::broker || member.role == scenarios::Role::database)
+            servers.insert(member.name.substr(0, member.name.find('-')));
+    std::string text = fmt::format("System: {}", system.name());
+    if (!servers.empty()) text += fmt::format(", on {}", fmt::join(servers, " and "));
+    return fmt::format("<p class=\"soft\">{}.</p>\n", markup_text(text));
 }
 
 std::string sign_html(Outcome outcome) {
@@ -138,13 +167,17 @@ std::string story_html(const StoryReport& report) {
         "<div class=\"told\"><p>{}</p>\n",
         outcome_class(outcome), name, sign_html(outcome), name, markup_text(cells.outcome),
         cells.paths, cells.seeds, cells.behaviours, cells.rate, markup_text(report.story.story));
+    html += system_html(report.story);
     if (!report.findings.empty())
         html += fmt::format("<p><a href=\"#found-{}\">What was found, and why</a></p>\n", name);
     html += fmt::format("<p>{}</p>\n",
                         markup_text("In all seeds: " + outcomes_text(result.outcomes) + "."));
     for (const std::string& note : notes_of(report.story, result, report.guards))
         html += fmt::format("<p>{}</p>\n", markup_text(note + "."));
-    html += promises_html(result) + paths_html(report);
+    html += promises_html(report) + paths_html(report);
+    for (const Command& replay : report.replays)
+        html += fmt::format("<p class=\"replay\">See <code>{}</code> break: {}</p>\n",
+                            markup_text(replay.shows), command_html(replay.line));
     return html + "<p class=\"commands\">" + command_html(report.command) +
            "</p></div></details>\n";
 }
@@ -152,7 +185,8 @@ std::string story_html(const StoryReport& report) {
 std::string stories_section(const std::vector<const StoryReport*>& stories) {
     std::string html =
         "<section id=\"stories\">\n<h2>Stories</h2>\n<div class=\"sieve\" hidden><input "
-        "type=\"search\" id=\"words\" placeholder=\"a name, a promise, a path\" aria-label=\"Show "
+        "type=\"search\" id=\"words\" placeholder=\"a story, a system, a broker, a promise\" "
+        "aria-label=\"Show "
         "stories with these words\"><select id=\"outcome\" aria-label=\"Show stories of this "
         "outcome\"><option value=\"\">all</option><option value=\"wrong\">FAIL</option><option "
         "value=\"inconclusive\">UNPROVEN</option><option value=\"as_expected\">as "

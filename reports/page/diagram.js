@@ -136,7 +136,7 @@ class Diagram {
         this.scroller.classList.toggle("compact", this.is_compact);
         const is_pipeline = Boolean(this.trial.about.handler_lines);
         this.gutter = this.is_narrow ? 40 : this.is_compact ? 108 : 112;
-        const text = this.is_narrow ? 158 : this.is_compact ? 190 : lanes > 7 ? 540 : 360;
+        const text = this.is_narrow ? (lanes > 5 ? 158 : 200) : this.is_compact ? 190 : lanes > 7 ? 540 : 360;
         this.lane_width = Math.floor(
             Math.min(
                 this.is_compact ? 52 : this.prints ? 34 : 64,

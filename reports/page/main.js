@@ -56,6 +56,7 @@ function show_rows() {
         );
     const {about, steps, first, last} = page.trial;
     const total = about.step_count ?? steps.length;
+    const focused = document.activeElement?.dataset.toggle;
     put(
         by_id("diagram_bar"),
         el("b", {}, "Timeline"),
@@ -85,6 +86,7 @@ function show_rows() {
             : null,
         toggle(about.is_real ? "to scale" : "virtual time", "scale", "virtual", "Space the rows by time"),
     );
+    if (focused) document.querySelector(`[data-toggle="${focused}"]`)?.focus({preventScroll: true});
 }
 
 // ------------------------------------------------------------------ moving
@@ -345,7 +347,14 @@ function begin() {
     by_id("help_button").addEventListener("click", toggle_help);
     document.addEventListener("keydown", on_key);
     // Not `location`: what was chosen before may be written there by now.
-    addEventListener("hashchange", (event) => view.follow_address(new URL(event.newURL).hash));
+    addEventListener("hashchange", (event) => {
+        const {hash} = new URL(event.newURL);
+        view.follow_address(hash);
+        // The page opens with its violation selected but out of view, so a link to that step changes no state.
+        if (!/^#step=\d+$/.test(hash)) return;
+        if (view.state.view === "picture") by_id("workbench").scrollIntoView();
+        else page.diagram.set_at(view.state.step, by_id("scrubber").offsetHeight);
+    });
     addEventListener("beforeprint", () => page.diagram.begin_to_print());
     addEventListener("afterprint", () => page.diagram.end_printing());
     by_id("foot").textContent =

@@ -254,6 +254,10 @@ function strip_cells(trial, promise) {
                 `step ${promise.step}: ${promise.subject ?? ""} ${promise.evidence ?? ""}`,
             ),
         );
+    } else if (promise.verdict === "cost" || promise.verdict === "violated") {
+        const from = promise.step ?? trial.first;
+        stretch("open", trial.first, from, `${promise.name}: not broken yet`);
+        stretch(promise.verdict, from, trial.last, `${promise.name} ${promise_words[promise.verdict]}`);
     } else if (promise.verdict === "inconclusive") {
         stretch("unknown", trial.first, trial.last, `${promise.name}: inconclusive`);
     } else {

@@ -37,7 +37,7 @@ function add_copy_button(command) {
 
 /** What may be asked for: not the promises of which a story does not speak. */
 const words_of = (story) =>
-    [...story.querySelectorAll("summary, .told > p, .judged")].map((part) => part.textContent).join(" ").toLowerCase();
+    [...story.querySelectorAll("summary, .told > p, .judged code")].map((part) => part.textContent).join(" ").toLowerCase();
 
 /** Hides the stories that do not hold every word, or came out otherwise. */
 function sift() {
