@@ -13,6 +13,7 @@
 #include "cli/course_playground.h"
 #include "cli/errors.h"
 #include "cli/exercises/exercise.h"
+#include "cli/exercises/handout.h"
 #include "cli/files.h"
 #include "cli/grade.h"
 #include "cli/inputs.h"
@@ -96,6 +97,32 @@ std::optional<reports::LessonPage> checked_page(const reports::Course& course,
     return {};
 }
 
+/// A course without a route has no exercises, because only the route leads to them.
+std::vector<reports::CourseExercise> exercises_of(const reports::Course& course) {
+    const auto is_on_route = [](const explore::Lesson& each) {
+        return each.document.find("route_minutes") != nullptr;
+    };
+    std::vector<reports::CourseExercise> all;
+    if (std::ranges::none_of(course.lessons, is_on_route)) return all;
+    for (const auto& [name, minutes] : course.words.exercises) {
+        const exercises::Exercise* const exercise = exercises::find_exercise(name);
+        if (exercise == nullptr || !exercise->script)
+            throw UsageError(
+                fmt::format("course.json: /exercises: found '{}', allowed are the scripts that "
+                            "'redeliver lesson' lists",
+                            name));
+        const exercises::Answer starter = starters_of(*exercise).front();
+        all.push_back({.name = name,
+                       .title = exercise->title,
+                       .minutes = minutes,
+                       .task = task_of(*exercise),
+                       .script = starter.text,
+                       .commands = {fmt::format("redeliver lesson {} --exercise .", name),
+                                    proof_command(*exercise, starter), "redeliver grade ."}});
+    }
+    return all;
+}
+
 void list_lessons(const reports::Course& course, Streams& streams) {
     reports::Columns table({{}, {}, {}});
     std::string chapter;
@@ -108,6 +135,9 @@ void list_lessons(const reports::Course& course, Streams& streams) {
     table.add_line("Labs", reports::Tone::strong);
     for (const std::string name : {"step-order", "outbox-steps", "lab"})
         table.add({{"  " + name}, {"*"}, {exercises::find_exercise(name)->title}});
+    table.add_line("Scripts to repair", reports::Tone::strong);
+    for (const exercises::Exercise& each : exercises::all_exercises())
+        if (each.script) table.add({{"  " + each.name}, {"*"}, {each.title}});
     streams.out.print(table.render(streams.look) +
                       "\n'redeliver lesson NAME' runs one here, and 'redeliver course --out DIR' "
                       "writes all as a site.\n"
@@ -191,6 +221,7 @@ ExitCode course(const CourseOptions& options, Streams& streams) {
     std::vector<std::pair<std::string, std::string>> files;
     const std::optional<std::string> playground = playground_page(options.playground, all);
     all.has_playground = playground.has_value();
+    all.exercises = exercises_of(all);
     const std::vector<reports::LessonCode> code = code_of_lessons(all);
     std::uint64_t trial_count = 0;
     for (const auto* const group : {&all.lessons, &all.challenges})
@@ -208,6 +239,8 @@ ExitCode course(const CourseOptions& options, Streams& streams) {
             files.emplace_back(each.name + ".html", std::move(page->html));
         }
     if (files.size() < all.lessons.size() + all.challenges.size()) return ExitCode::not_as_expected;
+    for (const reports::CourseExercise& each : all.exercises)
+        files.emplace_back(each.file(), exercise_page(all, each));
     if (playground) files.emplace_back("playground.html", *playground);
     files.emplace_back("course.js", reports::course_script());
     files.emplace_back("course.css", reports::course_style());

@@ -13,30 +13,23 @@ namespace redeliver::cli::exercises {
 
 namespace {
 
-std::string only_options(const Exercise& exercise) {
-    std::string only;
-    for (const scenarios::FaultVariant kind : faults_to_prove(exercise.grading))
-        only += fmt::format(" --only {}", scenarios::info_of(kind).name);
-    return only;
-}
-
 std::string script_instructions(const Exercise& exercise, const Answer& starter) {
     return fmt::format(
         "Edit `{0}`, and run:\n\n"
-        "    redeliver explore {0} --no-hints{1}\n\n"
+        "    {1}\n\n"
         "The grader takes only the handlers and their helpers from your file. It supplies its own "
         "messages, tables, services, faults and promises, and counts no `note`.\n",
-        starter.file, only_options(exercise));
+        starter.file, proof_command(exercise, starter));
 }
 
 std::string proof_instructions(const Exercise& exercise, const Answer& starter) {
     return fmt::format(
         "Open this exercise in the course's playground. Move, add and change steps until Prove "
         "passes, and save the story as `{0}`. Or edit that file, and run:\n\n"
-        "    redeliver explore {0} --no-hints{1}\n\n"
+        "    {1}\n\n"
         "The grader takes only `{2}` from your file, and runs the proof with its own tables, "
         "messages and promises.\n",
-        starter.file, only_options(exercise), fmt::join(exercise.may_change, "` and `"));
+        starter.file, proof_command(exercise, starter), fmt::join(exercise.may_change, "` and `"));
 }
 
 std::string story_instructions(const Exercise& exercise, const Answer& starter) {
@@ -98,6 +91,13 @@ std::vector<std::string> task_of(const Exercise& exercise) {
             task.push_back(fmt::format(
                 "You may move the step '{}', but an answer without it gets no points.", step.text));
     return task;
+}
+
+std::string proof_command(const Exercise& exercise, const Answer& starter) {
+    std::string command = fmt::format("redeliver explore {} --no-hints", starter.file);
+    for (const scenarios::FaultVariant kind : faults_to_prove(exercise.grading))
+        command += fmt::format(" --only {}", scenarios::info_of(kind).name);
+    return command;
 }
 
 std::string sheet_file(const Exercise& exercise) { return exercise.name + ".md"; }

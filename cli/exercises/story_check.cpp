@@ -149,7 +149,7 @@ Failure check_story(const Exercise& exercise, const Value& check, const Answer& 
     };
     std::string too_slow =
         fmt::format("the trials did not finish within {} s", conditions.time_limit.count());
-    if (whole.find("prove") != nullptr) {
+    if (!faults_to_prove(whole).empty()) {
         const auto strategy = scenarios::enumerate(
             scenario, {.seed = conditions.seed, .variants = faults_to_prove(whole)});
         const scenarios::Exploration proof =

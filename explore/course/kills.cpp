@@ -1,6 +1,8 @@
 #include "explore/course/kills.h"
 
 #include <algorithm>
+#include <iterator>
+#include <limits>
 #include <optional>
 #include <ranges>
 #include <tuple>
@@ -48,7 +50,11 @@ public:
           paused_(paused),
           result_(
               runner_.run(paused.scenario, paused.plan, lesson_seed, scenarios::Level::everything)),
-          sites_(scenarios::all_sites_of(recording())) {}
+          sites_(scenarios::all_sites_of(recording())) {
+        for (StepNumber step = 1; step <= recording().steps.size(); ++step)
+            if (recording().steps[step - 1].as<sim::FaultFired>() != nullptr)
+                faults_.push_back(step);
+    }
 
     std::vector<Kill> run(std::span<const StepNumber> pauses) && {
         for (std::size_t index = 0; index < recording().nodes.size(); ++index) {
@@ -75,12 +81,15 @@ private:
         // One kill serves the student's pauses at every step up to its `last_shared`.
         std::optional<StepNumber> served;
         for (const StepNumber pause : pauses) {
-            for (; served < pause && next != points.end(); ++next)
+            const auto fault = std::ranges::upper_bound(faults_, pause);
+            const StepNumber latest =
+                fault == faults_.end() ? std::numeric_limits<StepNumber>::max() : *fault - 1;
+            for (; served < pause && next != points.end() && next->last_shared <= latest; ++next)
                 if (next->last_shared >= pause && add_kill(node, *next)) served = next->last_shared;
             if (served >= pause) continue;
             const sim::Instant at_once =
                 (pause == sim::no_step ? sim::Instant{} : time_of(pause)) + 1us;
-            served = last_step_before(at_once);
+            served = std::min(last_step_before(at_once), latest);
             add_kill(node, {sim::AtInstant{at_once}, *served});
         }
     }
@@ -156,9 +165,10 @@ private:
         if (!result.inert_faults.empty() || !is_conclusive(result) ||
             !begin_alike(recording().steps, result.recording->steps, point.last_shared))
             return false;
-        kills_.push_back({name, point.last_shared,
-                          lesson_trial(lesson_, story, std::move(plan), result),
-                          result.fingerprint});
+        const auto later = std::ranges::upper_bound(faults_, point.last_shared);
+        kills_.push_back(
+            {name, point.last_shared, later == faults_.begin() ? sim::no_step : *std::prev(later),
+             lesson_trial(lesson_, story, std::move(plan), result), result.fingerprint});
         return true;
     }
 
@@ -167,6 +177,8 @@ private:
     scenarios::TrialRunner runner_;
     scenarios::TrialResult result_;
     std::vector<Site> sites_;
+    /// The steps at which the faults of the paused trial fire.
+    std::vector<StepNumber> faults_;
     std::vector<Kill> kills_;
 };
 

@@ -16,6 +16,8 @@ struct Kill {
     std::string node;
     /// The last step of the other trial that this one has too.
     sim::StepNumber last_shared = sim::no_step;
+    /// The step at which the last fault before the crash fires.
+    sim::StepNumber last_fault = sim::no_step;
     /// The trial with the crash. Its story lists the crash under `faults.pinned`, so `replay` can
     /// run it.
     LessonTrial trial;
@@ -23,9 +25,9 @@ struct Kill {
 };
 
 /// For each process that the lesson shows, and each of the ascending steps in `pauses`, returns the
-/// trial in which that process crashes at its next step. A process that has no next step crashes at
-/// once. The faults of `paused` that would fire later are left out. So is a kill whose crash does
-/// not fire or changes earlier steps, or whose trial hits a limit.
+/// trial in which that process crashes at its next step. A process crashes at once if it has no
+/// next step before the next fault, because no fault of `paused` may fire after the pause. A kill
+/// is left out if its crash does not fire or changes earlier steps, or if its trial hits a limit.
 std::vector<Kill> kills_of(const Lesson& lesson, const LessonTrial& paused,
                            std::span<const sim::StepNumber> pauses);
 

@@ -22,7 +22,8 @@ constexpr std::size_t most_combinations = 24;
 constexpr std::size_t most_slider_values = 24;
 /// The newest format version of lesson files, and of course.json. Each version only added members,
 /// so no file needs a migration.
-constexpr std::uint32_t newest_version = 3;
+constexpr std::uint32_t newest_version = 4;
+constexpr std::uint32_t most_minutes = 120;
 constexpr std::array<std::string_view, 3> processes_with_code = {"worker", "gateway", "relay"};
 
 /// An object in a lesson file.
@@ -162,7 +163,6 @@ void read_prove(Section& section, Lesson& lesson) {
 
 /// Validates the members that only the web pages use. They are read from the lesson's JSON.
 void check_page_members(Section& top) {
-    constexpr std::uint32_t most_minutes = 120;
     std::uint32_t minutes = 0;
     top.in.number("route_minutes", minutes, {1, most_minutes});
     for (const std::string_view key : {"draws_lag", "lists_promises"}) {
@@ -259,6 +259,12 @@ CourseWords read_course_words(std::string_view text, const std::string& file,
         if (course.words.empty())
             for (const Value& word : document.find("words")->children) course.words[word.key];
         for (auto& [key, word] : course.words) word = section.in.text(key).value_or(word);
+    });
+    course.exercises.clear();
+    top.each_object("exercises", [&](Section& section) {
+        course.exercises.push_back({.name = section.text("name")});
+        section.in.require({"route_minutes"});
+        section.in.number("route_minutes", course.exercises.back().minutes, {1, most_minutes});
     });
     top.in.finish();
     return course;

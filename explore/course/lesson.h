@@ -109,10 +109,17 @@ struct Lesson {
 
 /// The texts that all lessons share, from course.json.
 struct CourseWords {
+    /// A built-in script exercise with which the route ends.
+    struct Exercise {
+        std::string name;
+        std::uint32_t minutes = 0;
+    };
+
     std::string title;
     std::string intro;
     std::string language;
     std::map<std::string, std::string> words;
+    std::vector<Exercise> exercises;
 
     /// Returns the text for `key`, or the key itself if there is none.
     std::string word(const std::string& key) const;
@@ -120,8 +127,8 @@ struct CourseWords {
 
 /// Parses a lesson file. Throws scenarios::BadInput if it is invalid.
 Lesson read_lesson(std::string_view text, const std::string& file);
-/// Parses course.json, and takes what it leaves out from `defaults`. If `defaults` has words, the
-/// file may set only those. Throws scenarios::BadInput if the file is invalid.
+/// Parses course.json, and takes the texts that it leaves out from `defaults`. If `defaults` has
+/// words, the file may set only those. Throws scenarios::BadInput if the file is invalid.
 CourseWords read_course_words(std::string_view text, const std::string& file,
                               CourseWords defaults = {});
 

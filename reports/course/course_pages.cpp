@@ -50,7 +50,13 @@ Json course_json(const Course& course) {
             {"words", words},
             {"has_playground", course.has_playground},
             {"lessons", json_list(course.lessons, link_json)},
-            {"challenges", json_list(course.challenges, link_json)}};
+            {"challenges", json_list(course.challenges, link_json)},
+            {"exercises", json_list(course.exercises, [](const CourseExercise& exercise) {
+                 return Json{{"name", "exercise." + exercise.name},
+                             {"title", exercise.title},
+                             {"route_minutes", exercise.minutes},
+                             {"file", exercise.file()}};
+             })}};
 }
 
 Json proof_json(const LessonTrials::CrashProof& proof) {
@@ -105,6 +111,15 @@ std::string proof_command(const explore::Lesson& lesson, const std::string& stor
 
 std::string course_index(const Course& course) {
     return course_page(course, course.words.title, {{"course", course_json(course)}});
+}
+
+std::string exercise_page(const Course& course, const CourseExercise& exercise) {
+    return course_page(course, exercise.title,
+                       {{"course", course_json(course)},
+                        {"exercise", Json{{"name", exercise.name},
+                                          {"task", exercise.task},
+                                          {"script", exercise.script},
+                                          {"commands", exercise.commands}}}});
 }
 
 LessonPage lesson_page(const Course& course, const explore::Lesson& lesson,

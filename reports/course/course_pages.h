@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <span>
 #include <string>
 #include <vector>
@@ -14,10 +15,25 @@ std::span<const EmbeddedFile> embedded_course_page();
 
 namespace redeliver::reports {
 
+/// A script that the student repairs at the end of the route.
+struct CourseExercise {
+    std::string name;
+    std::string title;
+    std::uint32_t minutes = 0;
+    std::vector<std::string> task;
+    std::string script;
+    /// These hand the exercise out, prove an answer, and grade it.
+    std::vector<std::string> commands;
+
+    /// No lesson's name has a dot.
+    std::string file() const { return name + ".exercise.html"; }
+};
+
 struct Course {
     explore::CourseWords words;
     std::vector<explore::Lesson> lessons;
     std::vector<explore::Lesson> challenges = {};
+    std::vector<CourseExercise> exercises = {};
     /// Whether playground.html lies beside the pages.
     bool has_playground = false;
 };
@@ -35,6 +51,7 @@ struct LessonPage {
 std::string proof_command(const explore::Lesson& lesson, const std::string& story);
 
 std::string course_index(const Course& course);
+std::string exercise_page(const Course& course, const CourseExercise& exercise);
 /// The page of a lesson or a challenge. `command` is the one that repeats the lesson's proof.
 LessonPage lesson_page(const Course& course, const explore::Lesson& lesson,
                        const explore::LessonTrials& trials, const PredictedCode& code,

@@ -62,6 +62,7 @@ public:
             if (trial == known) packed_.add(pack(trials_[trial]));
             choices.add(Json{{"node", kill.node},
                              {"last", position_of(trace, kill.last_shared)},
+                             {"fault", position_of(trace, kill.last_fault)},
                              {"trial", trial}});
             if (bytes() + choices.text().size() > most_bytes_) return false;
         }

@@ -5,8 +5,9 @@
  * @typedef {{about: Record<string, any>, steps: PictureStep[]}} PictureTrace
  * @typedef {{tables?: string[], hide?: string[], words?: Record<string, string>,
  *            onStep?: (index: number) => void, code?: PictureCode, ending?: PictureEnding,
- *            chart?: PictureChart, overlay?: PictureOverlay, wiredFrames?: PictureFrame[]}} PictureOptions
- *     `wiredFrames` are those of another trial, whose wires are drawn too.
+ *            chart?: PictureChart, overlay?: PictureOverlay, wiredFrames?: PictureFrame[],
+ *            castSteps?: PictureStep[]}} PictureOptions
+ *     `wiredFrames` and `castSteps` are those of other trials, whose wires and nodes are drawn too.
  * @typedef {object} PictureOverlay The host's own controls, which lie over the stage.
  * @property {HTMLElement} element
  * @property {(plan: PicturePlan) => void} place Is called whenever the boxes get new places.
@@ -88,7 +89,7 @@ class PictureCast {
         this.tables = options.tables?.length
             ? tables.filter(({title}) => options.tables.some((start) => title.startsWith(start)))
             : pictureTellingTables(tables).slice(0, this.isPipeline ? pictureMostPipelineTables : pictureMostTables);
-        this.makeBoxes(trace.steps, words);
+        this.makeBoxes([...trace.steps, ...(options.castSteps ?? [])], words);
     }
 
     /** @param {PictureStep} step */

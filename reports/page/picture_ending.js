@@ -3,7 +3,7 @@
 /**
  * @typedef {object} PictureEnding
  * @property {string} pattern The caption. It may have the placeholders {message} and {evidence}.
- * @property {"good" | "bad"} tone
+ * @property {"good" | "bad" | ""} tone
  * @property {string} [message] The message that was harmed.
  * @property {string} [evidence]
  * @property {string} [table] The beginning of the title of the table in which its rows are wrong.

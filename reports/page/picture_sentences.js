@@ -39,6 +39,7 @@ const pictureSentenceOfKind = new Map([
     ["Paused", "paused"],
     ["Resumed", "resumed"],
     ["Healed", "healed"],
+    ["Due", "due"],
     ["Concluded", "end"],
 ]);
 
@@ -61,6 +62,8 @@ function pictureTell(step, events, context, cast) {
     const node = step.node || actor;
     const how = pictureDetail(step);
     const isAtServer = ["broker", "store"].includes(cast.zones.get(actor));
+    // Skipping a message is good only if it has taken effect before.
+    const skipTone = context.effects > 0 ? "good" : "";
     const client = step.runner ?? (cast.zones.get(actor) === "store" ? context.worker : actor);
     const request = message && client && client !== node ? [{from: client, to: node}] : [];
     /** @type {(key: string, rank: number, more?: Partial<PictureTelling>) => PictureTelling} */
@@ -103,6 +106,7 @@ function pictureTell(step, events, context, cast) {
     if (kind === "Stored" && pictureSentenceOfWords.has(what)) return told(pictureSentenceOfWords.get(what), 2);
     if (what.startsWith("changed row in ") && events.length)
         return told("row_changed", 2, {values: {table: events[0].table.label}});
+    if (what.startsWith("deleted row in ") && message) return told("row_removed", 0, {values: {table: what.split(" in ")[1]}});
     const [, judgement, detail] = (kind === "Judged" && how.match(/^((?:not )?poison): (.*)/)) || [];
     if (judgement) return told(judgement.replace(" ", "_"), 1, {values: {detail}});
     const [, status] = (kind === "StatusChanged" && events.length > 0 && how.match(/→ (\w+)/)) || [];
@@ -120,13 +124,15 @@ function pictureTell(step, events, context, cast) {
     const gateway = cast.gatewayOf.get(actor);
     if (key === "submitted" && gateway) return told(key, 1, {moves: [{from: actor, to: gateway}]});
     if (key === "answered" && gateway) return told(key, 1, {moves: [{from: gateway, to: actor, sign: "↩"}]});
+    // What a server has lost is told by steps of its own.
+    if (key === "restarted" && isAtServer) return told("server_restarted", 2);
     if (key === "rolled_back") return cast.boxOf.has(node) ? told(key, 1, {moves: []}) : null;
     if (key === "sent" && how.startsWith("→ ")) return told(key, 1, {values: {node: how.slice(2)}});
     // A confirmation is news only if it comes before the message is safe.
     if (key === "confirmed" && context.isPublished) return null;
     if (key === "accepted" && !events.length) return null;
     if (key) return told(key, message ? 1 : 2, {tone: mark === "pause" || mark === "lost" ? "bad" : ""});
-    if (mark === "absorbed" && message && step.node) return told("absorbed", 2, {tone: "good"});
+    if (mark === "absorbed" && message && step.node) return told("absorbed", 2, {tone: skipTone});
     if (mark === "forgot" && message) return told("forgot", 2, {tone: "bad"});
     if (mark === "partition") return told("fault", 1, {tone: "bad", values: what === "told" ? {what: ""} : {}});
     if (mark === "resume" || mark === "heal") return told("fault_over", 1);
@@ -137,8 +143,9 @@ function pictureTell(step, events, context, cast) {
     // A write to a table that is not drawn, and an actor's notes for the checker, would change nothing on the stage.
     const isUnseen = ["RowChanged", "StatusChanged"].includes(kind) || (kind === "Stored" && !isAtServer && how);
     if ((isUnseen && !events.length) || kind === "Stalled") return null;
-    const tone = mark === "absorbed" ? "good" : ["lost", "forgot", "crash"].includes(mark) ? "bad" : "";
-    return told(pictureFallback(what, message), 0, {tone});
+    const tone = mark === "absorbed" ? skipTone : ["lost", "forgot", "crash"].includes(mark) ? "bad" : "";
+    const isCommand = /^[A-Z]{3,}\b/.test(what) && cast.zones.has(actor) && !isAtServer && !cast.isHidden(actor);
+    return told(isCommand ? "sends" : pictureFallback(what, message), 0, {tone});
 }
 
 /** The sentence for a pipeline's committed row, by the start of the step's words. */

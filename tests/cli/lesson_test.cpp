@@ -215,7 +215,7 @@ TEST_F(Lessons, BadInputGetsOneLine) {
     expect_line(R"({"promises": ["exactly_one_reply", "no_run_lots"]})",
                 "nearest is 'no_run_lost'");
     expect_line(R"({"set": ["workload.runs=500"]})", "allowed are at most 20");
-    expect_line(R"({"lesson": 4})", "/lesson");
+    expect_line(R"({"lesson": 5})", "/lesson");
     expect_line(R"({"lesson": 3, "watch": {"code": ["user"]}})", "allowed are 'worker'");
     expect_line(R"({"lesson": 3, "opening": {"text": "Look.", "stops": []}})", "/opening/stops");
     expect_line(R"({"route_minutes": 0})", "/route_minutes");

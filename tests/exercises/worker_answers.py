@@ -67,7 +67,42 @@ def read_then_write(condition, lock=""):
     )
 
 
+EARLY_ACK = ("    await m.ack();\n", "")
+LATE_ACK = ("[m.id]);\n", "[m.id]);\n    await m.ack();\n")
+STABLE_KEY = ("uuid()", "m.id")
+SKIP_DUPLICATE = ("VALUES ($1)", "VALUES ($1) ON CONFLICT DO NOTHING")
+
+
+def give_up(after, then="return m.ack();"):
+    return (
+        "    const {ok}",
+        f"""    if (m.attempt > {after}) {{
+        await db.query(`INSERT INTO dead_letters VALUES ($1, $2) ON CONFLICT DO NOTHING`, [m.id, m.attempt]);
+        {then}
+    }}
+    const {{ok}}""",
+    )
+
+
 WORKER_ANSWERS = {
+    "acknowledge-last.js": {
+        "starter": ([], []),
+        "repair": ([EARLY_ACK, LATE_ACK], "all"),
+        "never": ([EARLY_ACK], []),
+    },
+    "harmless-repeat.js": {
+        "starter": ([], []),
+        "repair": ([STABLE_KEY, SKIP_DUPLICATE], "all"),
+        "only-key": ([STABLE_KEY], []),
+        "only-insert": ([SKIP_DUPLICATE], []),
+    },
+    "three-deliveries.js": {
+        "starter": ([], []),
+        "repair": ([give_up(3)], "all"),
+        "no-ack": ([give_up(3, "return;")], []),
+        "at-once": ([give_up(1)], []),
+        "too-late": ([give_up(4)], ["faults"]),
+    },
     "running-total.js": {
         "starter": ([], []),
         "repair": ([read_then_write("m.total > refunded", "FOR UPDATE")], "all"),

@@ -105,7 +105,7 @@ done
 mapfile -t cpp < <(new '*.cpp' '*.h' ':!tests' && new_tests cpp h)
 mapfile -t typed_python < <(new '*.py' ':!tests' && new tests/{judges,lint,released,speed}/'*.py' ':!tests/released/*/*')
 mapfile -t python < <({ printf '%s\n' "${typed_python[@]}" && new_tests py; } | sort --unique)
-designs=(examples/scripts/*.js scenarios/script/starter.js scenarios/exercises/running-total*.js)
+designs=(examples/scripts/*.js scenarios/script/starter.js scenarios/exercises/*-*.js)
 mapfile -t typed_javascript < <(new '*.js' '*.mjs' ':!tests' ':!packaging/npm' ':!examples/quickstart' \
     ':!tester/sources' "${designs[@]/#/:!}")
 mapfile -t javascript < <(new '*.js' '*.mjs' ':!tests' && new_tests js mjs)

@@ -68,10 +68,14 @@ if wanted trials; then
     node "$here/worker_test.mjs" "$chromium" "$redeliver" worker
     node "$here/script_test.mjs" "$chromium" "$redeliver" "$judge/node_modules/axe-core/axe.min.js" script
     node "$here/finding_test.mjs" "$chromium" "$redeliver" findings
+    node "$here/reports_test.mjs" "$chromium" "$redeliver" "$judge/node_modules/axe-core/axe.min.js" reports
 fi
 if wanted course; then
     node "$here/course_test.mjs" "$chromium" "$redeliver" "$judge/node_modules/axe-core/axe.min.js" course "${short[@]}"
     node "$here/course_kill_test.mjs" "$chromium" "$redeliver" "$judge/node_modules/axe-core/axe.min.js" kills "${short[@]}"
+    firefox=()
+    [[ $group == --short ]] || firefox=("$(command -v firefox-esr || command -v firefox)")
+    node "$here/progress_test.mjs" "$chromium" "$redeliver" progress "${firefox[@]}"
     [[ ${2-} == --short ]] || node "$here/picture_view_test.mjs" "$chromium" "$redeliver" picture
 fi
 if wanted overviews; then

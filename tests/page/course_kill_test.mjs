@@ -59,6 +59,7 @@ function killAt(reset, index, node) {
         kill: document.querySelector(".screen").dataset.kill,
         message: result.textContent,
         outcome: result.querySelector(".badge")?.dataset.outcome,
+        boxes: [...document.querySelectorAll(".picture-box")].map((each) => each.dataset.node),
         pausedStep: Number(document.querySelector(".picture-root").dataset.step),
         frames,
     };
@@ -76,6 +77,8 @@ function compareWithReplay({lesson, kills}, node, index, {kill, outcome, pausedS
     assert.ok(faults.every(({fired}) => fired), label);
     const crash = steps.findLast(({kind}) => kind === "Crashed");
     assert.equal(crash.actor, node, label);
+    const crashes = (list) => list.filter(({caption}) => / crashes/.test(caption)).length;
+    assert.equal(crashes(frames.slice(index + 1)), 1, `${label}: the kill is not the only later fault`);
     assert.ok(crash.number > pausedStep, `${label}: the crash comes before the pause`);
     assert.ok(frames.slice(index).some(({dead}) => dead.includes(node)), `${label}: the picture shows no crash`);
 
@@ -105,6 +108,7 @@ async function killEverywhere(tab, name) {
     for (const reset of [".switch .option", ".baseline"]) {
         await tab.click(reset);
         const before = await tab.value("allFrames()");
+        const boxes = await tab.value(`[...document.querySelectorAll(".picture-box")].map((each) => each.dataset.node)`);
         for (const [index, frame] of before.entries())
             for (const node of nodes) {
                 const label = `${name}, ${reset}, ${node} at "${frame.caption}"`;
@@ -116,6 +120,7 @@ async function killEverywhere(tab, name) {
                 }
                 assert.notEqual(after.kill, undefined, `${label}: ${after.message}`);
                 assert.deepEqual(after.frames.slice(0, index + 1), before.slice(0, index + 1), label);
+                assert.deepEqual(boxes.filter((box) => !after.boxes.includes(box)), [], `${label}: boxes vanish`);
                 compareWithReplay(data, node, index, after, label);
                 outcomes.push(after.outcome);
             }
@@ -136,20 +141,85 @@ async function checkKeysAndSecondKill(tab) {
     await tab.load(address("ack-last", "#break"));
     await tab.click(".baseline");
     await pauseAt(tab, "commits the reply");
-    for (let presses = 0; (await tab.value("document.activeElement.dataset.kills")) !== "worker-1"; ++presses) {
-        assert.ok(presses < 3, "K never selects worker-1");
-        await tab.press("k");
-    }
+    await tab.press("k");
+    assert.equal(await tab.value("document.activeElement.dataset.kills"), "worker-1", "K first selects the process that acts");
     await tab.press(" ");
     assert.equal(await textOf(tab, ".picture-caption"), "worker-1 crashes before its XACK was sent.");
     assert.match(await textOf(tab, ".result"), /twice/);
 
     await tab.click(`[data-kills="worker-2"]`);
-    assert.match(await textOf(tab, ".result"), /has one kill/);
+    assert.match(await textOf(tab, ".result"), /twice.*has one kill/);
     await pauseAt(tab, "starts to work");
     await tab.click(`[data-kills="worker-1"]`);
+    await tab.value(`document.querySelector(".kill").dispatchEvent(new MouseEvent("click", {detail: 2}))`);
+    assert.equal(await textOf(tab, ".refusal"), undefined, "a double click is one kill");
     assert.equal(await textOf(tab, ".picture-caption"), "worker-1 crashes in the middle of its work.");
     assert.match(await textOf(tab, ".result"), /once/);
+}
+
+/** Runs in the page. Follows the hints from every kill, and returns what the page says after each win. */
+function followKillHints() {
+    const text = (selector) => document.querySelector(selector)?.textContent;
+    const nodes = [...document.querySelectorAll(".kill")].map((each) => each.dataset.kills);
+    const length = allFrames().length;
+    const results = new Map();
+    const tryKill = (node, index) => {
+        const {kill, frames} = killAt(".again", index, node);
+        return {kill, hint: text(".way"), win: text(".win"), ending: frames.at(-1).caption};
+    };
+    for (const node of nodes) for (let index = 0; index < length - 1; ++index) results.set(`${node} ${index}`, tryKill(node, index));
+    return [...results].filter(([, {kill}]) => kill).map(([start]) => {
+        let [node, index] = start.split(" ").map((word, place) => (place ? Number(word) : word));
+        let direction = 1;
+        for (let tries = 0; tries < 2 * length; ++tries) {
+            const {hint, win, ending} = results.get(`${node} ${index}`) ?? {};
+            if (win) return {start, win, ending};
+            const [, named = node, when] = hint?.match(/kill (\S+?)(?: (later|earlier))?\.$/) ?? [];
+            if (when) direction = when === "later" ? 1 : -1;
+            if (named === node) index += direction;
+            node = named;
+        }
+        return {start};
+    });
+}
+
+/** Runs in the page. Follows the hints from a design, and returns how each design on the way looks. */
+function followDesignHints(options) {
+    const switches = [...document.querySelectorAll(".switch")];
+    for (const [index, choice] of options.entries()) switches[index].querySelectorAll(".option")[choice].click();
+    const looks = [];
+    for (let tries = 0; tries <= switches.length; ++tries) {
+        const badge = document.querySelector(".result .badge")?.dataset.outcome;
+        allFrames();
+        const {tone} = document.querySelector(".picture-caption").dataset;
+        document.querySelector(".hint").click();
+        const [, label, option] = document.querySelector(".way").textContent.match(/^Set “(.*)” to “(.*)”/) ?? [];
+        if (!label) break;
+        looks.push({badge, tone});
+        const named = switches.find((each) => each.querySelector("h2").textContent === label);
+        [...named.querySelectorAll(".option")].find((each) => each.textContent === option).click();
+    }
+    document.querySelector(".prove").click();
+    return {looks, isWon: Boolean(document.querySelector(".win"))};
+}
+
+/** From every losing choice, the hints lead to a win. A losing design looks lost, and a win says what the picture shows. */
+async function followHints(tab) {
+    for (const {name} of dataOf("index").course.challenges) {
+        const {lesson, forms} = dataOf(name);
+        await tab.load(address(name));
+        if (lesson.goal.breaks) {
+            const ends = await tab.value(`(${followKillHints})()`);
+            assert.ok(ends.length > 5, name);
+            for (const {start, win, ending} of ends) assert.ok(win?.includes(ending), `${name}, from ${start}: ${win}`);
+        }
+        for (const {options, proof} of lesson.goal.survives ? forms : []) {
+            const {looks, isWon} = await tab.value(`(${followDesignHints})(${JSON.stringify(options)})`);
+            assert.ok(isWon, `${name}, from ${options}`);
+            assert.equal(looks.length > 0, proof.failed > 0, `${name}, ${options}`);
+            for (const {badge, tone} of looks) assert.ok(tone === "bad" && /lost|twice|broken/.test(badge), `${name}, ${options} looks won`);
+        }
+    }
 }
 
 /** Each challenge has a plausible attempt that fails, and one that wins. */
@@ -173,7 +243,7 @@ async function winChallenges(tab) {
     await tab.load(address(lessons.at(-1), "#prove"));
     let next = await tab.value(`document.querySelector(".closing a").href`);
     for (const [index, [name, [miss, win]]] of Object.entries(attempts).entries()) {
-        assert.equal(next.replace(/\?.*/, ""), address(name));
+        assert.equal(next, address(name));
         await tab.load(next);
         await miss();
         assert.deepEqual([await textOf(tab, ".win"), await textOf(tab, ".progress")], [undefined, `${5 - index} of 5 left`], name);
@@ -183,8 +253,7 @@ async function winChallenges(tab) {
         const {violations} = await tab.value(`axe.run(document, {resultTypes: ["violations"], preload: false})`);
         assert.deepEqual(violations.map(({id, nodes}) => `${id}: ${nodes[0].html}`), [], name);
         next = await tab.value(`document.querySelector(".win a").href`);
-        // The links alone must carry the wins, because some browsers share no storage between local files.
-        if (index < 4) await tab.value("localStorage.clear()");
+        assert.equal(await tab.value("location.search"), "", "an address that is shared carries no wins");
     }
     await tab.load(address("index"));
     assert.match(await textOf(tab, ".challenges"), /You have won all 5/);
@@ -202,6 +271,7 @@ try {
     }
     await checkKeysAndSecondKill(tab);
     await winChallenges(tab);
+    await followHints(tab);
     assert.deepEqual(tab.complaints, []);
 } finally {
     await browser.stop();

@@ -11,6 +11,7 @@ import {copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync} from 
 import {join, resolve} from "node:path";
 import {fileURLToPath, pathToFileURL} from "node:url";
 import {Browser, pause} from "./browser.mjs";
+import {clippedTexts} from "./clipping.mjs";
 
 const [program, redeliver, axe, folder, option] = process.argv.slice(2);
 const isShort = option === "--short";
@@ -376,17 +377,18 @@ async function checkSaga(reader) {
     assert.deepEqual(await visibleFaults(), [["✕ pause", "handlers.hotel.steps.0"]]);
 }
 
-/** The route takes an hour, leads past the other lessons, and ends with the four promises. */
+/** The route takes an hour, leads past the other lessons, and ends with three scripts. */
 async function checkRoute(reader) {
     const {tab} = reader;
     await reader.open("index");
     await reader.expectText("The route of 60 minutes");
     const stops = (await reader.all(".route a", `each.getAttribute("href")`)).map((href) => href.replace(".html?route", ""));
-    assert.equal(stops.at(-1), "four-promises");
+    assert.deepEqual(stops.slice(-3), ["acknowledge-last.exercise", "harmless-repeat.exercise", "three-deliveries.exercise"]);
     for (const [index, name] of stops.entries()) {
         await reader.open(name, "?route#prove");
         const following = stops[index + 1] ? `${stops[index + 1]}.html?route` : "lose-a-message.html";
-        assert.deepEqual(await reader.all(".closing a", `each.getAttribute("href")`), [following]);
+        assert.deepEqual(await reader.all(".closing a, .task a", `each.getAttribute("href")`), [following]);
+        if (name.endsWith(".exercise")) await reader.expectText("await m.ack();", "redeliver grade .");
     }
     await reader.open("charge-key", "#prove");
     assert.deepEqual(await reader.all(".closing a", `each.getAttribute("href")`), ["mark-first.html"]);
@@ -533,6 +535,23 @@ async function checkPhone({tab, site}, name) {
     await reader.look("break");
 }
 
+/** No part of any page cuts off a text, and axe finds nothing in the part that has the most controls. */
+async function checkEveryPage({tab, site}) {
+    const {lessons, exercises, challenges} = dataOf(site, "index").course;
+    for (const screen of [projector, phone]) {
+        const reader = new Reader(tab, site, screen);
+        for (const {file, question} of [{file: "index.html"}, ...lessons, ...exercises, ...challenges]) {
+            await reader.open(file.replace(/\.html$/, ""));
+            for (const part of question ? ["predict", "watch", "prove", "break"] : [""]) {
+                await tab.value(`location.hash = "${part}"`);
+                await tab.settle();
+                reader.note(part, await tab.value("clippedTexts()"));
+            }
+            if (!isShort) await reader.runAxe("", "light");
+        }
+    }
+}
+
 /** The index leads to every lesson, the keys lead from one lesson to the next, and the address keeps the part. */
 async function checkNavigation(reader) {
     const {tab} = reader;
@@ -622,7 +641,7 @@ const site = writeCourse("site", isShort ? sampleLessons() : undefined);
 const names = dataOf(site, "index").course.lessons.map(({name}) => name);
 const browser = await Browser.start(program);
 try {
-    const tab = await browser.open("about:blank", {script: `${flaws}\n${walk}`});
+    const tab = await browser.open("about:blank", {script: `${flaws}\n${walk}\n${clippedTexts}`});
     for (const screen of [projector, zoomed, phone]) {
         const reader = new Reader(tab, site, screen);
         const few = isShort ? samples.slice(0, 1) : [...samples, "saga", "backlog", "four-promises"];
@@ -639,6 +658,7 @@ try {
     const reader = new Reader(tab, site, projector);
     await checkWords(reader);
     await checkLayout(reader);
+    await checkEveryPage(reader);
     const ofAllLessons = [checkSaga, checkRoute, checkCode, checkPredictedCode, checkPoison, checkOpening, checkEndings, checkLag];
     if (!isShort) for (const check of ofAllLessons) await check(reader);
     const route = dataOf(site, "index").course.lessons.filter(({route_minutes}) => route_minutes);

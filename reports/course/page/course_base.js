@@ -17,7 +17,7 @@
  * @typedef {{promise: string, label: string, harm?: string, when?: string, table?: string}} Wording
  * @typedef {{
  *     title: string, intro: string, words: Record<string, string>, lessons: LessonLink[], challenges: LessonLink[],
- *     has_playground: boolean,
+ *     exercises: LessonLink[], has_playground: boolean,
  * }} Course
  * @typedef {{label: string, options: {label: string, set?: string[]}[]}} Switch
  * @typedef {{lines: PictureLine[], since: number | null}} MarkedCode
@@ -33,6 +33,7 @@
  * @typedef {{
  *     course: Course, lesson?: Lesson, trials: Trial[], forms: Form[], kills: Kills,
  *     code: {course: MarkedCode, route: MarkedCode},
+ *     exercise?: {name: string, task: string[], script: string, commands: string[]},
  *     slider?: {value: string, trial: number}[],
  *     proof: {trial: number, faults: number, command: string, holds: CoursePromise[]},
  * }} CourseData Only `course` is present on the index page.
@@ -95,7 +96,7 @@ function prose(text = "") {
 
 /**
  * @param {string} className
- * @param {() => void} click
+ * @param {(event: UIEvent) => unknown} click
  * @param {(Child | Child[])[]} children
  */
 function button(className, click, ...children) {
@@ -118,13 +119,26 @@ function badge(outcome) {
 }
 
 /**
- * A message can take effect once and still break a promise, such as its order. That must not look like success.
- * @param {Trial} trial
+ * Returns a command with a button that copies it.
+ * @param {string} text
  */
-function trialBadge(trial) {
-    if (trial.outcome === "twice" && trial.copies > 2)
-        return tag("span", {class: "badge", "data-outcome": "twice"}, say("times", {count: trial.copies}));
-    return badge(trial.outcome === "once" && trial.broken.length > 0 ? "broken" : trial.outcome);
+function commandLine(text) {
+    // A line must not break inside an option such as --set.
+    const pieces = text.split(/ (?=--)/).flatMap((piece, index) => [index > 0 && " ", tag("span", {}, piece)]);
+    const code = tag("code", {}, pieces);
+    const copy = async () => {
+        // Where a page may not use the clipboard, the reader can still copy the selection.
+        getSelection().selectAllChildren(code);
+        try {
+            await navigator.clipboard.writeText(text);
+            fill(control, say("prove.copied"));
+        } catch {
+            fill(control, say("prove.selected"));
+        }
+    };
+    const control = button("action", copy, say("prove.copy"));
+    control.ariaLive = "polite";
+    return tag("div", {class: "command"}, code, control);
 }
 
 /** @param {number} number */

@@ -31,7 +31,9 @@ class TrialPage {
         this.picture = new Picture(host, trial.trace, {
             ...this.pictureOptions(),
             code: chatCode(trial),
-            ending: endingOf(trial),
+            ending: resultOf(trial).ending,
+            // A box must not vanish because this trial ends before it is used.
+            castSteps: trials[forms[0].calm ?? forms[0].trial].trace.steps,
             chart: lesson.draws_lag ? new LagChart(trial, trials[forms[0].trial]) : undefined,
             ...more,
         });

@@ -11,7 +11,7 @@ class BreakPart {
         this.crash = undefined;
         /** @type {number | undefined} The slider's position, while the picture shows one of its trials. */
         this.position = undefined;
-        /** @type {{trial: Trial, choice: KillChoice, paused: number, frames: PictureFrame[]} | undefined} */
+        /** @type {{trial: Trial, choice: KillChoice, paused: number, frame: number, frames: PictureFrame[]} | undefined} */
         this.killed = undefined;
         /** @type {HTMLButtonElement[]} */
         this.steps = [];
@@ -103,9 +103,15 @@ class BreakPart {
     flip(index, choice) {
         const wanted = this.form.options.with(index, choice).join();
         this.form = this.data.forms.find(({options}) => options.join() === wanted);
-        this.crash = this.position = this.killed = undefined;
+        this.crash = this.firstCrash();
+        this.position = this.killed = undefined;
         this.drawStrip();
         this.replay();
+    }
+
+    /** @returns {{trial: number} | undefined} What a design is shown with when the reader chooses it. */
+    firstCrash() {
+        return undefined;
     }
 
     /** @param {{trial: number} | "none" | undefined} crash */
@@ -140,8 +146,7 @@ class BreakPart {
         if (this.hasOwnCrash() && frame.clockStep >= this.ownCrashStep()) return "kill.used";
         if (frame.nodes.get(node)?.status === "dead") return "kill.dead";
         if (frame.key === "end") return "kill.over";
-        const position = positionOf(this.trial(), frame.clockStep);
-        return this.killChoices().find((each) => each.node === node && each.last >= position) ?? "kill.missing";
+        return killChoiceAt(this.killChoices(), this.trial(), frame, node) ?? "kill.missing";
     }
 
     hasOwnCrash() {
@@ -154,10 +159,10 @@ class BreakPart {
      */
     kill(node) {
         const choice = this.findKill(node);
-        if (typeof choice === "string") return fill(this.result, tag("p", {}, say(choice, {actor: node})));
+        if (typeof choice === "string") return this.refuse(say(choice, {actor: node}));
         const {index, speed} = this.page.picture;
         const frames = this.killed?.frames ?? this.page.picture.frames;
-        this.killed = {trial: unpackTrial(this.data.kills, choice.trial), choice, paused: this.pausedTrial(), frames};
+        this.killed = {trial: unpackTrial(this.data.kills, choice.trial), choice, paused: this.pausedTrial(), frame: index, frames};
         this.crash = undefined;
         this.showOutcome();
         this.update();
@@ -171,11 +176,23 @@ class BreakPart {
         this.page.play();
     }
 
+    /**
+     * Says why there is no kill. The outcome of the student's earlier crash stays.
+     * @param {string} reason
+     */
+    refuse(reason) {
+        if (this.hasOwnCrash()) this.showOutcome();
+        else fill(this.result);
+        this.result.append(" ", tag("span", {class: "refusal"}, reason));
+    }
+
     /** @param {string} key */
     handleKey(key) {
         if (key.toLowerCase() !== "k") return false;
-        this.page.picture.pause();
-        this.killButtons.selectNext();
+        const {picture} = this.page;
+        picture.pause();
+        const workers = picture.cast.boxes.filter(({zone}) => zone === "worker").map(({name}) => name);
+        this.killButtons.selectNext([String(picture.frames[picture.index].values.actor), ...workers]);
         return true;
     }
 
@@ -215,9 +232,14 @@ class BreakPart {
         this.chart?.select(this.position);
         const choices = this.killChoices() ?? this.data.kills.choices[this.data.forms[0].trial] ?? [];
         this.killButtons = new KillButtons([...new Set(choices.map(({node}) => node))], (node) => this.kill(node));
-        this.page.draw(this.screen, this.trial(), {overlay: this.killButtons, wiredFrames: this.killed?.frames});
+        this.page.draw(this.screen, this.trial(), {overlay: this.killButtons, wiredFrames: this.killed?.frames, ending: this.ending()});
         if (this.killed) this.screen.dataset.kill = String(this.killed.choice.trial);
         else delete this.screen.dataset.kill;
+    }
+
+    /** @returns {PictureEnding} */
+    ending() {
+        return resultOf(this.trial()).ending;
     }
 
     showOutcome() {

@@ -9,16 +9,47 @@ function promiseLabel({name, sentence}) {
 }
 
 /**
- * Returns the caption of the last frame, and the row that it marks.
- * @param {Trial} trial
- * @returns {PictureEnding}
+ * @typedef {object} Result What a page says of a trial. Every colour, badge and closing text comes from it.
+ * @property {Outcome | "broken"} outcome
+ * @property {PictureEnding} ending The caption of the last frame, and the row that it marks.
+ * @property {string} sentence The first promise that the trial breaks.
  */
-function endingOf({broken: [broken], outcome}) {
-    if (!broken) return {pattern: say(`end.${outcome}`), tone: outcome === "once" ? "good" : "bad"};
+
+/**
+ * @param {Trial} trial
+ * @returns {Result}
+ */
+function resultOf({broken: [broken], outcome}) {
+    if (!broken) {
+        const isGood = outcome === "once";
+        const pattern = say(`end.${outcome}`);
+        return {outcome, ending: {pattern, tone: isGood ? "good" : "bad"}, sentence: isGood ? say("verdict.holds") : pattern};
+    }
     const {name, subject: message, evidence} = broken;
     const {harm, table} =
         courseData.lesson.wording?.find(({promise, when = ""}) => promise === name && evidence.includes(when)) ?? {};
-    return {pattern: harm ?? say(message ? "end.broken" : "end.broken_plain"), message, evidence, table, tone: "bad"};
+    return {
+        // A message can take effect once and still break a promise, such as its order. That must not look like success.
+        outcome: outcome === "once" ? "broken" : outcome,
+        ending: {pattern: harm ?? say(message ? "end.broken" : "end.broken_plain"), message, evidence, table, tone: "bad"},
+        sentence: say("verdict.broken", {promise: promiseLabel(broken)}),
+    };
+}
+
+/** @param {Trial} trial */
+function trialBadge(trial) {
+    const {outcome} = resultOf(trial);
+    if (outcome !== "twice" || trial.copies <= 2) return badge(outcome);
+    return tag("span", {class: "badge", "data-outcome": "twice"}, say("times", {count: trial.copies}));
+}
+
+/**
+ * Returns the caption of the trial's last frame.
+ * @param {Trial} trial
+ */
+function harmOf(trial) {
+    const {pattern, message, evidence} = resultOf(trial).ending;
+    return pictureText(pattern, {message, evidence});
 }
 
 /**
@@ -45,7 +76,5 @@ function promiseList({broken}) {
  */
 function verdict(trial) {
     if (courseData.lesson.lists_promises) return promiseList(trial);
-    const [broken] = trial.broken;
-    const sentence = broken ? say("verdict.broken", {promise: promiseLabel(broken)}) : say(trial.outcome === "once" ? "verdict.holds" : `end.${trial.outcome}`);
-    return tag("p", {class: "verdict"}, trialBadge(trial), " ", sentence);
+    return tag("p", {class: "verdict"}, trialBadge(trial), " ", resultOf(trial).sentence);
 }

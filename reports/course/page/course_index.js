@@ -43,10 +43,41 @@ function lessonCard(lesson, number) {
             "a",
             {href: lessonAddress(lesson)},
             tag("span", {class: "number"}, String(number)),
-            tag("strong", {}, lesson.title),
+            tag("strong", {}, lesson.title, " ", finishedBadge(lesson)),
             tag("span", {class: "soft"}, prose(lesson.question)),
         ),
     );
+}
+
+/**
+ * Returns the challenges' part of the index, or nothing if the course has none.
+ * @param {Course} course
+ */
+function challengeSection({challenges}) {
+    if (challenges.length === 0) return undefined;
+    const items = challenges.map(({name, title, file}, index) =>
+        tag(
+            "li",
+            {},
+            tag(
+                "a",
+                {href: encodeURIComponent(file)},
+                tag("span", {class: "number"}, String(index + 1)),
+                tag("strong", {}, title),
+                progress.has(name)
+                    ? tag("span", {class: "badge", "data-outcome": "once"}, sign("✓"), say("challenge.won"))
+                    : tag("span", {class: "soft"}, say("challenge.open")),
+            ),
+        ),
+    );
+    const introduction = tag(
+        "div",
+        {},
+        tag("h2", {}, say("challenges")),
+        tag("p", {class: "soft"}, prose(say("challenges.text"))),
+        tag("p", {}, challengesLeft()),
+    );
+    return tag("section", {class: "challenges"}, introduction, tag("ol", {}, items));
 }
 
 /** @param {Course} course */
@@ -61,6 +92,7 @@ function showIndex(course) {
         first && tag("a", {class: "action primary", href: lessonAddress(first)}, say("index.start"), sign("→")),
         firstStop && tag("a", {class: "action", href: lessonAddress(firstStop, true)}, say("route.start"), sign("→")),
         course.has_playground && tag("a", {class: "action", href: "playground.html"}, say("playground")),
+        progressLine(course),
     );
     const parts = partNames.map((name) =>
         tag("li", {}, tag("strong", {}, say(name)), tag("span", {class: "soft"}, say(`index.${name}`))),
@@ -74,6 +106,7 @@ function showIndex(course) {
         ),
     );
     document.body.className = "index";
+    for (const part of document.querySelectorAll("header, main, footer")) part.remove();
     document.body.append(
         tag("header", {}, opening, threeOutcomes()),
         tag("main", {}, tag("ol", {class: "method"}, parts), routeSection(course), challengeSection(course), chapters),

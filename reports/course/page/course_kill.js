@@ -11,6 +11,7 @@
  * @typedef {object} KillChoice
  * @property {string} node
  * @property {number} last The position of the last step before the crash. See positionOf.
+ * @property {number} fault The position of the step at which the last fault before the crash fires.
  * @property {number} trial An index of `Kills.trials`.
  * @typedef {object} Kills
  * @property {any[]} shared
@@ -44,6 +45,20 @@ function positionOf({trace}, step) {
     return healed?.number <= step ? step - 1 : step;
 }
 
+/**
+ * Returns the kill of a process at a frame of a trial. Its trial has only the faults that the student has seen by then.
+ * @param {KillChoice[]} choices
+ * @param {Trial} trial
+ * @param {PictureFrame} frame
+ * @param {string} node
+ */
+function killChoiceAt(choices, trial, {step, clockStep}, node) {
+    const shown = positionOf(trial, step);
+    const possible = choices.filter((each) => each.node === node && each.fault <= shown && each.last >= shown);
+    // The frame of a wait reaches up to the next step, unless that step is the work of a fault.
+    return possible.find(({last}) => last >= positionOf(trial, clockStep)) ?? possible.at(-1);
+}
+
 /** An invisible button over each process that can be killed. It outlives the frames, and so keeps the focus. */
 class KillButtons {
     /**
@@ -51,7 +66,9 @@ class KillButtons {
      * @param {(node: string) => void} kill
      */
     constructor(nodes, kill) {
-        this.buttons = new Map(nodes.map((node) => [node, button("kill", () => kill(node), sign("✕"))]));
+        // The second click of a double click would hit the trial of the first.
+        const buttonOf = (/** @type {string} */ node) => button("kill", ({detail}) => detail > 1 || kill(node), sign("✕"));
+        this.buttons = new Map(nodes.map((node) => [node, buttonOf(node)]));
         for (const [node, element] of this.buttons) {
             element.dataset.kills = node;
             element.title = element.ariaLabel = say("break.kill", {actor: node});
@@ -70,10 +87,14 @@ class KillButtons {
         }
     }
 
-    /** Moves the keyboard focus to the next process. */
-    selectNext() {
+    /**
+     * Moves the keyboard focus to the next process.
+     * @param {string[]} favourites If no process has the focus, the first of these that can be killed gets it.
+     */
+    selectNext(favourites) {
         const shown = [...this.buttons.values()].filter(({hidden}) => !hidden);
         const current = shown.findIndex((element) => element === document.activeElement);
-        shown[(current + 1) % shown.length]?.focus();
+        const favourite = favourites.map((node) => this.buttons.get(node)).find((element) => shown.includes(element));
+        (current < 0 && favourite ? favourite : shown[(current + 1) % shown.length])?.focus();
     }
 }

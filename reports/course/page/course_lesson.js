@@ -65,6 +65,8 @@ class LessonPage extends TrialPage {
 
     /** @param {string} name */
     show(name) {
+        // A reader who pages back from the next lesson arrives at the proof, and has finished nothing.
+        if (name === "prove" && this.partName) progress.add(this.data.lesson.name);
         this.partName = name;
         this.isCheckingAnswer = false;
         if (name !== "predict") this.predict.isOpening = false;
@@ -98,7 +100,7 @@ class LessonPage extends TrialPage {
         else if (this.partName === "watch" && this.predict.isOpen()) this.checkAnswer();
         else if (this.isCheckingAnswer) this.go("break");
         else if (following) this.go(following);
-        else location.href = this.nextAddress();
+        else location.href = wayOn(this.nextLesson).href;
     }
 
     previous() {
@@ -106,11 +108,6 @@ class LessonPage extends TrialPage {
         if (this.isCheckingAnswer) this.go("watch");
         else if (preceding) this.go(preceding);
         else location.href = this.previousLesson ? `${lessonAddress(this.previousLesson)}#prove` : "index.html";
-    }
-
-    nextAddress() {
-        const [challenge] = this.data.course.challenges;
-        return this.nextLesson ? lessonAddress(this.nextLesson) : addressWithWins(challenge?.file ?? "index.html");
     }
 
     endOpening() {

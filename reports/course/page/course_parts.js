@@ -48,14 +48,14 @@ class ProvePart {
             tag("p", {}, prose(lesson.prove.text)),
             button("action replay", () => this.showTrial(host), sign("▶"), say("prove.watch")),
         );
-        const onward = say(page.nextLesson ? "prove.next" : page.data.course.challenges.length ? "challenges.start" : "prove.end");
+        const {href, label} = wayOn(page.nextLesson);
         const closing = tag(
             "div",
             {class: "closing"},
             tag("p", {class: "takeaway"}, prose(lesson.takeaway)),
-            tag("a", {class: "action primary", href: page.nextAddress()}, onward, sign("→")),
+            tag("a", {class: "action primary", href}, label, sign("→")),
         );
-        fill(host, tag("div", {class: "sheet"}, design, this.evidence(), this.command(proof.command), closing));
+        fill(host, tag("div", {class: "sheet"}, design, this.evidence(), commandLine(proof.command), closing));
     }
 
     evidence() {
@@ -75,27 +75,6 @@ class ProvePart {
             tag("p", {class: "soft"}, say("prove.holds")),
             tag("ul", {}, holds.map((each) => tag("li", {}, sign("✓"), tag("span", {}, promiseLabel(each))))),
         );
-    }
-
-    /** @param {string} text */
-    command(text) {
-        // A line must not break inside an option such as --set.
-        const pieces = text.split(/ (?=--)/).flatMap((piece, index) => [index > 0 && " ", tag("span", {}, piece)]);
-        // A long command scrolls, also by keyboard.
-        const code = tag("code", {tabindex: 0}, pieces);
-        const copy = async () => {
-            // Where a page may not use the clipboard, the reader can still copy the selection.
-            getSelection().selectAllChildren(code);
-            try {
-                await navigator.clipboard.writeText(text);
-                fill(control, say("prove.copied"));
-            } catch {
-                fill(control, say("prove.selected"));
-            }
-        };
-        const control = button("action", copy, say("prove.copy"));
-        control.ariaLive = "polite";
-        return tag("div", {class: "command"}, code, control);
     }
 
     /** @param {HTMLElement} host */

@@ -1,10 +1,10 @@
-// The route: a short selection of lessons. A page is on the route while its address ends in ?route.
+// The route: a short selection of lessons, and then scripts to repair. A page is on the route while its address ends in ?route.
 
 const routeQuery = "?route";
 
 /** @param {Course} course */
 function routeOf(course) {
-    return course.lessons.filter(({route_minutes}) => route_minutes);
+    return [...course.lessons, ...course.exercises].filter(({route_minutes}) => route_minutes);
 }
 
 /** Returns true if the reader came to this lesson along the route. */
@@ -22,6 +22,17 @@ function lessonAddress(lesson, followsRoute = isOnRoute()) {
 }
 
 /**
+ * Returns the address and the label of the link that leaves a page. After the last lesson come the challenges.
+ * @param {LessonLink | undefined} next
+ */
+function wayOn(next) {
+    const {challenges, exercises} = courseData.course;
+    if (next) return {href: lessonAddress(next), label: say(exercises.includes(next) ? "exercise.next" : "prove.next")};
+    const [challenge] = challenges;
+    return {href: encodeURIComponent(challenge?.file ?? "index.html"), label: say(challenge ? "challenges.start" : "prove.end")};
+}
+
+/**
  * Returns the route's part of the index, or nothing if no lesson is on the route.
  * @param {Course} course
  */
@@ -36,9 +47,9 @@ function routeSection(course) {
             tag(
                 "a",
                 {href: lessonAddress(lesson, true)},
-                tag("span", {class: "number"}, String(course.lessons.indexOf(lesson) + 1)),
+                tag("span", {class: "number"}, String(course.lessons.indexOf(lesson) + 1 || "JS")),
                 tag("strong", {}, lesson.title),
-                tag("span", {class: "soft"}, say("route.minutes", {minutes: lesson.route_minutes})),
+                finishedBadge(lesson) || tag("span", {class: "soft"}, say("route.minutes", {minutes: lesson.route_minutes})),
             ),
         ),
     );

@@ -14,6 +14,11 @@
 
 // Runs last, when every class of the course and of the picture is defined.
 
+const isIndex = !courseData.lesson && !courseData.exercise;
 if (courseData.lesson?.goal) new ChallengePage(courseData);
 else if (courseData.lesson) new LessonPage(courseData);
-else showIndex(courseData.course);
+else if (courseData.exercise) showExercise(courseData);
+else progress.onChange = () => showIndex(courseData.course);
+
+if (location.hash === progressFrame && parent !== self) serveProgress();
+else progress.open(isIndex);
