@@ -99,7 +99,10 @@ class ChallengePart extends BreakPart {
         return this.form.proof?.failed > 0 ? this.form.proof : undefined;
     }
 
-    /** One trial that ends well says nothing for a design that other crashes break. */
+    /**
+     * One trial that ends well says nothing for a design that other crashes break.
+     * @returns {PictureEnding}
+     */
     ending() {
         const ending = super.ending();
         return this.form.proof?.failed > 0 && ending.tone === "good" ? {...ending, tone: ""} : ending;
