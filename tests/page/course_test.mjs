@@ -386,7 +386,7 @@ async function checkRoute(reader) {
     assert.deepEqual(stops.slice(-3), ["acknowledge-last.exercise", "harmless-repeat.exercise", "three-deliveries.exercise"]);
     for (const [index, name] of stops.entries()) {
         await reader.open(name, "?route#prove");
-        const following = stops[index + 1] ? `${stops[index + 1]}.html?route` : "lose-a-message.html";
+        const following = stops[index + 1] ? `${stops[index + 1]}.html${name.endsWith(".exercise") ? "" : "?route"}` : "lose-a-message.html";
         assert.deepEqual(await reader.all(".closing a, .task a", `each.getAttribute("href")`), [following]);
         if (name.endsWith(".exercise")) await reader.expectText("await m.ack();", "redeliver grade .");
     }
