@@ -73,8 +73,8 @@ class Starts(WithReport):
         kinds = Counter(each["fault"]["kind"] for each in report["tried"])
         last = sum(kinds[each] for each in ("lasting outage", "slow reply", "short pause", "idle break"))
         self.assertLessEqual(last, 6, kinds)
-        # This includes the deployment and the backlog.
-        self.assertLessEqual(report["planned"] - last, 61, kinds)
+        # This includes the deployment, the backlog and the silent connection.
+        self.assertLessEqual(report["planned"] - last, 62, kinds)
         self.assertGreater(report["not_sampled"], 1000)
         starts = starts_by_reason(report)
         self.assertEqual((starts["for the baselines"], starts["for another job"]), (4, 2))

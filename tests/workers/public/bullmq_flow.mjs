@@ -4,7 +4,7 @@ import process from "node:process";
 import {FlowProducer, Worker} from "bullmq";
 import {Redis} from "ioredis";
 
-const connection = new Redis(process.env.REDIS_URL, {maxRetriesPerRequest: null}).on("error", () => {});
+const connection = new Redis(process.env.REDIS_URL, {maxRetriesPerRequest: null, keepAlive: 60_000}).on("error", () => {});
 const orders = process.argv.slice(2);
 if (orders.length > 0) {
     const flows = new FlowProducer({connection});
