@@ -124,7 +124,7 @@ function pictureTell(step, events, context, cast) {
     const gateway = cast.gatewayOf.get(actor);
     if (key === "submitted" && gateway) return told(key, 1, {moves: [{from: actor, to: gateway}]});
     if (key === "answered" && gateway) return told(key, 1, {moves: [{from: gateway, to: actor, sign: "↩"}]});
-    // What a server has lost is told by steps of its own.
+    // A restart loses nothing by itself. If a server has lost data, other steps report that.
     if (key === "restarted" && isAtServer) return told("server_restarted", 2);
     if (key === "rolled_back") return cast.boxOf.has(node) ? told(key, 1, {moves: []}) : null;
     if (key === "sent" && how.startsWith("→ ")) return told(key, 1, {values: {node: how.slice(2)}});
