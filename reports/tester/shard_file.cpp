@@ -82,6 +82,7 @@ void members(auto& io, tester::FaultSite& site) {
     io("family", site.family);
     io("position", site.position);
     io("step", site.step);
+    io("out_of_order", site.out_of_order);
 }
 
 void members(auto& io, tester::Breach& breach) {

@@ -35,8 +35,10 @@ bool is_between(const AcceptedWindow& window, const FaultSite& site) {
     bool is_after = false;
     bool is_before = false;
     for (std::uint32_t i = 0; i <= site.course->effects.size(); ++i) {
-        is_after |= i <= site.position && is_same_name(window.after, site.course->name_before(i));
-        is_before |= i >= site.position && is_same_name(window.before, site.course->name_after(i));
+        if (i <= site.position || site.out_of_order.contains(i - 1))
+            is_after |= is_same_name(window.after, site.course->name_before(i));
+        if (i >= site.position || site.out_of_order.contains(i))
+            is_before |= is_same_name(window.before, site.course->name_after(i));
     }
     return is_after && is_before;
 }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "tester/findings/courses.h"
+#include "tester/findings/executed_steps.h"
 #include "tester/findings/step_labels.h"
 #include "tester/history/held_request.h"
 
@@ -47,6 +48,25 @@ std::optional<FaultSite> site_by_progress(const std::vector<EffectTable::CourseP
         if (step != fault && step.message == message && step.service == fault.service)
             if (std::optional<FaultSite> site = site_at(courses, step, true)) return site;
     return {};
+}
+
+/// See `FaultSite::out_of_order`.
+std::set<std::uint32_t> out_of_order_at(const FaultSite& site, const Record& record,
+                                        std::uint32_t message) {
+    const std::vector<ExecutedStep> executed = executed_steps(record, message);
+    const auto fault = std::ranges::find_last_if(executed, &ExecutedStep::is_fault);
+    if (fault.empty()) return {};
+    std::set<std::uint32_t> done;
+    for (const ExecutedStep& each : std::ranges::subrange(executed.begin(), fault.begin()))
+        if (const auto index = index_in(*site.course, each.step);
+            index && !each.is_fault() && site.course->steps[*index].is_effect)
+            done.insert(site.course->steps[*index].position);
+    const CourseStep& own = site.course->steps[site.step];
+    std::set<std::uint32_t> found;
+    for (std::uint32_t i = 0; i < site.course->effects.size(); ++i)
+        if (!(own.is_effect && i == own.position) && done.contains(i) != (i < site.position))
+            found.insert(i);
+    return found;
 }
 
 bool has_new_effect(const Course& course, const EffectTable& table) {
@@ -168,6 +188,9 @@ FaultSite site_in(const EffectTable& table, const TrialPlan& plan, const Record&
         site = site_by_progress(courses, record, fault.at, fault.at.message);
     FaultSite found = site.value_or(FaultSite());
     found.family = family;
+    // Only an application's events match its steps one to one, because a worker has batches.
+    if (site && !is_other && record.application)
+        found.out_of_order = out_of_order_at(*site, record, fault.at.message);
     return found;
 }
 

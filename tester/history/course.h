@@ -76,6 +76,9 @@ struct FaultSite {
     std::uint32_t position = 0;
     /// The index of the fault's step in the course, or of the nearest one before it.
     std::uint32_t step = 0;
+    /// The indexes of the effects that were done although `position` says that they were still due,
+    /// or the reverse. Concurrent code need not keep the order of the baseline.
+    std::set<std::uint32_t> out_of_order = {};
     friend auto operator<=>(const FaultSite&, const FaultSite&) = default;
 };
 

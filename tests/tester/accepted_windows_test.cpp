@@ -62,6 +62,18 @@ TEST_F(AcceptedWindowsTest, CoverNoNewPlaceNoWorseDamageAndNoWiderWindow) {
     EXPECT_FALSE(accepts(known, elsewhere));
 }
 
+TEST_F(AcceptedWindowsTest, GoByTheEffectsThatConcurrentCodeHasDone) {
+    const auto with_other_order = [&](std::uint32_t position, std::uint32_t effect) {
+        Tried tried = trial(job, position, {lost("mail")});
+        tried.breaches[0].site.out_of_order = {effect};
+        return tried;
+    };
+    EXPECT_TRUE(accepts(known, with_other_order(0, 1)));
+    EXPECT_TRUE(accepts(known, with_other_order(5, 3)));
+    EXPECT_FALSE(accepts(known, with_other_order(0, 2)));
+    EXPECT_FALSE(accepts(known, with_other_order(5, 2)));
+}
+
 TEST_F(AcceptedWindowsTest, NeedTheSameCompanions) {
     const Tried plain = trial(job, 2, {lost("mail")});
     Tried refunded = plain;

@@ -84,6 +84,19 @@ def newsletter(planted=""):
     serve(handle)
 
 
+def two_writes(order):
+    """Its known bug is a stop after the mark. If `mixed`, only the baselines write the mark second."""
+
+    def handle(key):
+        writes = [lambda: store.hset(f"marks:{key}", "due", "no"), lambda: store.sadd(f"seen:{key}", 1)]
+        is_baseline = int(key.rpartition("-")[2]) <= 3
+        for write in reversed(writes) if order == "mixed" and is_baseline else writes:
+            write()
+        call("/receipts", {"order": key}, {"Idempotency-Key": key})
+
+    serve(handle)
+
+
 def known_loss(at_which):
     """A 503 loses the receipt. So does a process's first lost request: always, or only if it is `old`."""
     served = []

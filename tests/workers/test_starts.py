@@ -78,6 +78,8 @@ class Starts(WithReport):
         self.assertGreater(report["not_sampled"], 1000)
         starts = starts_by_reason(report)
         self.assertEqual((starts["for the baselines"], starts["for another job"]), (4, 2))
+        # A process may keep the failing job of the trial with poison, so both start again after it.
+        self.assertEqual(starts.pop("because its process cannot be kept"), 2)
         # Each short pause starts a second replica, and their number has its own limit above.
         # `killed twice` takes two of the others.
         self.assertLessEqual(starts.total() - kinds["short pause"], 25, starts)

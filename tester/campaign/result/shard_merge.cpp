@@ -68,8 +68,10 @@ void link_sites(CampaignResult& whole) {
         const auto course = std::ranges::find(courses, site.course->key, &Course::key);
         const bool fits = course != courses.end() && site.step < (*course)->steps.size() &&
                           site.position <= (*course)->effects.size();
-        site = fits ? FaultSite{site.family, *course, site.position, site.step}
-                    : FaultSite{site.family};
+        if (fits)
+            site.course = *course;
+        else
+            site = FaultSite{site.family};
     };
     for (std::vector<Tried>* const trials : {&whole.tried, &whole.starts.tried, &whole.pairs.tried})
         for (Tried& tried : *trials) {
