@@ -45,9 +45,11 @@ bool begin_alike(std::span<const sim::Step> paused, std::span<const sim::Step> k
 
 class KillSearch {
 public:
-    KillSearch(const Lesson& lesson, const LessonTrial& paused)
+    KillSearch(const Lesson& lesson, const LessonTrial& paused,
+               const std::function<bool(const Kill&)>& visit)
         : lesson_(lesson),
           paused_(paused),
+          visit_(visit),
           result_(
               runner_.run(paused.scenario, paused.plan, lesson_seed, scenarios::Level::everything)),
           sites_(scenarios::all_sites_of(recording())) {
@@ -56,13 +58,13 @@ public:
                 faults_.push_back(step);
     }
 
-    std::vector<Kill> run(std::span<const StepNumber> pauses) && {
+    bool run(std::span<const StepNumber> pauses) && {
         for (std::size_t index = 0; index < recording().nodes.size(); ++index) {
             const auto node = static_cast<sim::NodeId>(index);
             if (is_process(recording().role(node)) && !lesson_.hides(recording().text(node)))
                 add_kills_of(node, pauses);
         }
-        return std::move(kills_);
+        return wants_more_;
     }
 
 private:
@@ -81,6 +83,7 @@ private:
         // One kill serves the student's pauses at every step up to its `last_shared`.
         std::optional<StepNumber> served;
         for (const StepNumber pause : pauses) {
+            if (!wants_more_) return;
             const auto fault = std::ranges::upper_bound(faults_, pause);
             const StepNumber latest =
                 fault == faults_.end() ? std::numeric_limits<StepNumber>::max() : *fault - 1;
@@ -152,41 +155,43 @@ private:
         return story;
     }
 
-    /// Runs the trial in which `node` crashes at `point`, and adds it to `kills_`. Returns false
-    /// and adds nothing if a fault does not fire, the trial hits a limit, or the earlier steps
+    /// Runs the trial in which `node` crashes at `point`, and visits it. Returns false
+    /// without a visit if a fault does not fire, the trial hits a limit, or the earlier steps
     /// change.
     bool add_kill(sim::NodeId node, const KillPoint& point) {
         const std::string name(recording().text(node));
         const scenarios::Scenario story =
             story_with({point.when, sim::Crash{}, name}, point.last_shared);
         scenarios::Plan plan{paused_.plan.messages, story.faults.pinned};
-        const scenarios::TrialResult result =
+        scenarios::TrialResult result =
             runner_.run(story, plan, lesson_seed, scenarios::Level::everything);
         if (!result.inert_faults.empty() || !is_conclusive(result) ||
             !begin_alike(recording().steps, result.recording->steps, point.last_shared))
             return false;
         const auto later = std::ranges::upper_bound(faults_, point.last_shared);
-        kills_.push_back(
+        wants_more_ = visit_(
             {name, point.last_shared, later == faults_.begin() ? sim::no_step : *std::prev(later),
-             lesson_trial(lesson_, story, std::move(plan), result), result.fingerprint});
+             lesson_trial(lesson_, story, std::move(plan), result), std::move(result)});
         return true;
     }
 
     const Lesson& lesson_;
     const LessonTrial& paused_;
+    const std::function<bool(const Kill&)>& visit_;
     scenarios::TrialRunner runner_;
     scenarios::TrialResult result_;
     std::vector<Site> sites_;
     /// The steps at which the faults of the paused trial fire.
     std::vector<StepNumber> faults_;
-    std::vector<Kill> kills_;
+    bool wants_more_ = true;
 };
 
 }  // namespace
 
-std::vector<Kill> kills_of(const Lesson& lesson, const LessonTrial& paused,
-                           std::span<const StepNumber> pauses) {
-    return KillSearch(lesson, paused).run(pauses);
+bool visit_kills(const Lesson& lesson, const LessonTrial& paused,
+                 std::span<const StepNumber> pauses,
+                 const std::function<bool(const Kill&)>& visit) {
+    return KillSearch(lesson, paused, visit).run(pauses);
 }
 
 }  // namespace redeliver::explore

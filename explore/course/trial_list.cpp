@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "explore/course/named_item.h"
+#include "scenarios/format/scenario_fields.h"
 #include "scenarios/format/setting_list.h"
+#include "scenarios/format/writer.h"
 #include "scenarios/json/parse.h"
 
 namespace redeliver::explore {
@@ -39,7 +41,10 @@ std::size_t TrialList::add(LessonTrial trial, std::uint64_t fingerprint) {
 }
 
 scenarios::json::Value story_member(const scenarios::Scenario& scenario, std::string_view key) {
-    const auto story = scenarios::json::parse(write_scenario(scenario), scenario.name);
+    scenarios::Scenario copy = scenario;
+    scenarios::json::Writer writer;
+    scenario_fields(writer, copy);
+    const scenarios::json::Value story = writer.take();
     const scenarios::json::Value* const member = story.find(key);
     return member == nullptr ? scenarios::json::object_value() : *member;
 }

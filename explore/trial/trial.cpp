@@ -15,6 +15,18 @@ namespace redeliver::scenarios {
 
 namespace {
 
+StateSnapshot snapshot_of(Deployment& deployment, sim::StepNumber after, sim::Instant at) {
+    StateSnapshot state{.after = after, .at = at};
+    for (const model::Part* const part : deployment.parts()) part->tables(state.tables);
+    sim::World& world = deployment.world();
+    for (const model::Table& table : state.tables) {
+        const auto node = world.find_node(table.node);
+        state.clocks[table.node] =
+            node ? world.wall_now(*node) - sim::wall_start : world.now().time_since_epoch();
+    }
+    return state;
+}
+
 /// Keeps the steps, and the hashes by which a replay is compared.
 class Recorder final : public sim::StepSink {
 public:
@@ -99,7 +111,8 @@ public:
         const std::uint64_t changes = deployment_.changes();
         const bool is_wanted = step.number == from_ || (step.number > from_ && changes != shown_);
         shown_ = changes;
-        if (is_wanted && step.number <= last_ && !show_(deployment_.snapshot(step.number, step.at)))
+        if (is_wanted && step.number <= last_ &&
+            !show_(snapshot_of(deployment_, step.number, step.at)))
             last_ = sim::no_step;
     }
 
@@ -119,9 +132,9 @@ public:
         : deployment_(deployment), before_(before), after_(after), change_(change) {}
 
     void observe(const sim::Step& step) override {
-        if (step.number == before_) change_.before = deployment_.snapshot(step.number, step.at);
+        if (step.number == before_) change_.before = snapshot_of(deployment_, step.number, step.at);
         if (step.number != after_) return;
-        change_.after = deployment_.snapshot(step.number, step.at);
+        change_.after = snapshot_of(deployment_, step.number, step.at);
         change_.step = step;
     }
 
@@ -279,7 +292,7 @@ std::optional<StateChange> TrialRunner::state_at(const Scenario& scenario, const
     StateChange change;
     const auto deployment = kept_->deploy(scenario, plan, seed);
     SnapshotTaker photographer(*deployment, *before, step, change);
-    if (*before == sim::no_step) change.before = deployment->snapshot(sim::no_step, {});
+    if (*before == sim::no_step) change.before = snapshot_of(*deployment, sim::no_step, {});
     watch(*deployment, scenario, plan, photographer);
     change.texts = texts_of(scenario, deployment->world());
     return change;
@@ -312,7 +325,7 @@ void TrialRunner::visit_states(const Scenario& scenario, const Plan& plan, std::
     const sim::StepNumber from =
         first <= 1 ? sim::no_step : before_change(scenario, plan, seed, first).value_or(first);
     const auto deployment = kept_->deploy(scenario, plan, seed);
-    if (from == sim::no_step && !visit(deployment->snapshot(sim::no_step, {}))) return;
+    if (from == sim::no_step && !visit(snapshot_of(*deployment, sim::no_step, {}))) return;
     SnapshotStreamer filmer(*deployment, from, last, visit);
     watch(*deployment, scenario, plan, filmer);
 }

@@ -56,29 +56,26 @@ public:
         std::vector<sim::StepNumber> pauses = {sim::no_step};
         for (const TraceStep& step : trace.steps) pauses.push_back(step.number);
         Json choices = Json::list();
-        for (explore::Kill& kill : kills_of(lesson_, paused, pauses)) {
-            const std::size_t known = trials_.size();
-            const std::size_t trial = trials_.add(std::move(kill.trial), kill.fingerprint);
-            if (trial == known) packed_.add(pack(trials_[trial]));
+        const std::string system = print(explore::story_member(paused.scenario, "system"));
+        const auto add = [&](const explore::Kill& kill) {
+            const auto [known, is_new] =
+                indexes_.emplace(std::pair(kill.result.fingerprint, system), indexes_.size());
+            if (is_new) packed_.add(pack(kill));
             choices.add(Json{{"node", kill.node},
                              {"last", position_of(trace, kill.last_shared)},
                              {"fault", position_of(trace, kill.last_fault)},
-                             {"trial", trial}});
-            if (bytes() + choices.text().size() > most_bytes_) return false;
-        }
+                             {"trial", known->second}});
+            return bytes() + choices.text().size() <= most_bytes_;
+        };
+        if (!visit_kills(lesson_, paused, pauses, add)) return false;
         choices_.add(std::to_string(index), choices);
         return true;
     }
 
     RecordedKills result() const {
-        RecordedKills kills{
-            {{"shared", shared_.list()}, {"trials", packed_}, {"choices", choices_}},
-            trials_.size(),
-            {}};
-        for (std::size_t i = 0; i < trials_.size(); ++i)
-            for (const auto& violation : trials_[i].violations)
-                kills.broken.insert(violation.promise);
-        return kills;
+        return {{{"shared", shared_.list()}, {"trials", packed_}, {"choices", choices_}},
+                indexes_.size(),
+                broken_};
     }
 
 private:
@@ -86,8 +83,10 @@ private:
         return shared_.bytes() + packed_.text().size() + choices_.text().size();
     }
 
-    Json pack(const LessonTrial& trial) {
-        Trace trace = pictures_.trace_of(trial);
+    Json pack(const explore::Kill& kill) {
+        const LessonTrial& trial = kill.trial;
+        for (const auto& violation : trial.violations) broken_.insert(violation.promise);
+        Trace trace = pictures_.trace_of(trial, kill.result);
         const auto share = [&](const Json& value) { return shared_.index_of(value.text()); };
         Json packed = {
             {"outcome", share(outcome_json(trial, trace))},
@@ -125,7 +124,9 @@ private:
     std::size_t most_bytes_;
     /// The indexes of the lesson's trials that have kills. Several settings can share a trial.
     std::set<std::size_t> recorded_;
-    explore::TrialList trials_;
+    /// By fingerprint and `system`, as in `explore::TrialList`.
+    std::map<std::pair<std::uint64_t, std::string>, std::size_t> indexes_;
+    std::set<std::string> broken_;
     SharedValues shared_;
     Json packed_ = Json::list();
     Json choices_ = Json::object();

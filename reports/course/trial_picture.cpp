@@ -6,37 +6,33 @@
 #include <utility>
 
 #include "reports/trace/effects.h"
-#include "reports/trace/traced_case.h"
+#include "reports/trace/trace_of.h"
 
 namespace redeliver::reports {
 
 using explore::LessonTrial;
 
 Trace pictured_trace(scenarios::TrialRunner& runner, const LessonTrial& trial) {
-    scenarios::Case of;
-    of.scenario = trial.scenario;
-    of.plan = trial.plan;
-    of.seed = explore::lesson_seed;
-    Trace trace = traced_case(runner, of, {}, "", scenarios::Hints::hidden);
+    return pictured_trace(
+        runner, trial,
+        runner.run(trial.scenario, trial.plan, explore::lesson_seed, scenarios::Level::everything));
+}
+
+Trace pictured_trace(scenarios::TrialRunner& runner, const LessonTrial& trial,
+                     const scenarios::TrialResult& result) {
+    Trace trace =
+        trace_of_steps({trial.scenario, trial.plan, explore::lesson_seed, result},
+                       runner.states_of(trial.scenario, trial.plan, explore::lesson_seed));
     derive_drops(trace);
     derive_effects(trace);
     use_story_words(trace);
-    Trace kept;
-    kept.handler_lines = std::move(trace.handler_lines);
-    kept.faults = std::move(trace.faults);
-    kept.nodes = std::move(trace.nodes);
-    kept.tables = std::move(trace.tables);
-    kept.broker_clock = std::move(trace.broker_clock);
-    kept.idle_us = trace.idle_us;
-    kept.end_us = trace.end_us;
-    kept.runs = std::move(trace.runs);
-    kept.totals = std::move(trace.totals);
-    kept.steps = std::move(trace.steps);
-    std::erase_if(kept.steps, [](const TraceStep& step) {
+    trace.promises.clear();
+    trace.step_count = 0;
+    std::erase_if(trace.steps, [](const TraceStep& step) {
         return !step.is_shown && step.meaning.empty() && step.mark.empty() && step.tables.empty() &&
                step.line.empty();
     });
-    return kept;
+    return trace;
 }
 
 std::size_t most_copies(const Trace& trace) {

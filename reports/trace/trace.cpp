@@ -121,6 +121,7 @@ void add_tables(const scenarios::States& states, Trace& trace) {
             TraceStep& step = trace.steps.at(std::max(state.after, first) - first);
             step.served = true;
             step.tables = table_changes(*before, after);
+            if (step.tables.empty()) return true;
         }
         before = after;
         return true;
@@ -157,6 +158,7 @@ void add_steps(const Recording& recording, const TraceWindow& window, Trace& tra
         const std::size_t before = count / 4 * 3;
         first = std::min(middle > before ? middle - before : 0, steps.size() - count);
     }
+    trace.steps.reserve(count);
     for (std::size_t i = first; i < first + count; ++i)
         trace.steps.push_back(trace_step(recording, steps[i]));
 }
@@ -276,6 +278,41 @@ std::string_view word(scenarios::Role role) {
     return "";
 }
 
+/// Adds what the steps refer to: the nodes, the faults, the code and the messages.
+void add_subjects(const Trial& trial, Trace& trace) {
+    const Recording& recording = *trial.result.recording;
+    const scenarios::SystemKind& system = system_of(trial.scenario);
+    trace.end_us = microseconds(trial.result.end);
+    trace.idle_us = system.thresholds(trial.scenario).idle.count();
+    trace.broker_clock = clocks_of(recording);
+    for (std::size_t node = 0; node < recording.nodes.size(); ++node)
+        trace.nodes.push_back({recording.nodes[node], std::string(word(recording.roles[node]))});
+    for (std::uint32_t fault = 0; fault < trial.plan.faults.size(); ++fault)
+        trace.faults.push_back({.number = fault + 1,
+                                .text = fault_text(trial.plan.faults[fault]),
+                                .fired = std::ranges::count(trial.result.inert_faults, fault) == 0,
+                                .need = "",
+                                .command = ""});
+    trace.handler_lines.assign(recording.handler_lines.begin(), recording.handler_lines.end());
+    for (std::uint32_t fault = 0; fault < trial.plan.faults.size(); ++fault)
+        if (const auto place = place_of(recording, trial.plan.faults[fault], fault))
+            trace.faults[fault].place = {place->line->path, std::string(place->side), place->fired,
+                                         place->label};
+    for (const auto& total : trial.result.totals)
+        trace.totals[std::string(total.name)] = total.value;
+    // A pipeline's own totals do not have these. A zero could mislead: they leave out counters.
+    if (!system.handler_steps().empty())
+        for (const auto& [name, count] :
+             {std::pair{"messages_lost", trial.result.outcomes.lost},
+              {"messages_done_twice", trial.result.outcomes.answered_twice}})
+            if (count > 0) trace.totals[name] = count;
+    for (scenarios::MessageLife& life : system.lives(recording))
+        trace.runs.push_back({std::move(life.name), std::move(life.first_name), life.key,
+                              std::move(life.content), std::move(life.status),
+                              std::move(life.reason), life.accepted, life.told, life.forgotten,
+                              std::move(life.counts)});
+}
+
 }  // namespace
 
 TraceStep trace_step(const Recording& recording, const Step& step) {
@@ -346,68 +383,41 @@ const TracePromise* Trace::first_broken() const {
     return first;
 }
 
+Trace trace_of_steps(const Trial& trial, const scenarios::States& states) {
+    Trace trace;
+    add_subjects(trial, trace);
+    for (const auto& each : trial.result.verdicts) trace.promises.emplace_back().name = each.name;
+    add_steps(*trial.result.recording, {}, trace);
+    add_tables(states, trace);
+    return trace;
+}
+
 Trace trace_of(const Trial& trial, const scenarios::States& states,
                const std::optional<WhyBroken>& why, const TraceWindow& window) {
     const Recording& recording = *trial.result.recording;
     const scenarios::SystemKind& system = system_of(trial.scenario);
     const scenarios::BuildInfo& build = scenarios::build_info();
     const Judgement judgement = judge(trial);
-    Trace trace{.story = trial.scenario.name,
-                .sentence = trial.scenario.story,
-                .seed = trial.seed,
-                .build = std::string(build.version) + " " + std::string(build.commit),
-                .fingerprint = trial.result.fingerprint,
-                .outcome = std::string(document_word(judgement.outcome)),
-                .complaints = judgement.complaints,
-                .harm = harm_shown(trial),
-                .checks = {},
-                .ending = std::string(document_word(trial.result.ending)),
-                .end_us = microseconds(trial.result.end),
-                .heal_us = trial.result.repair_time.time_since_epoch().count(),
-                .idle_us = system.thresholds(trial.scenario).idle.count(),
-                .deliveries = system.thresholds(trial.scenario).deliveries,
-                .nodes = {},
-                .broker_clock = clocks_of(recording),
-                .faults = {},
-                .promises = {},
-                .totals = {},
-                .runs = {},
-                .reached = {},
-                .knobs = {},
-                .commands = {},
-                .explanation = {},
-                .test = {},
-                .neighbours = {},
-                .tables = {},
-                .steps = {}};
+    Trace trace;
+    trace.story = trial.scenario.name;
+    trace.sentence = trial.scenario.story;
+    trace.seed = trial.seed;
+    trace.build = std::string(build.version) + " " + std::string(build.commit);
+    trace.fingerprint = trial.result.fingerprint;
+    trace.outcome = document_word(judgement.outcome);
+    trace.complaints = judgement.complaints;
+    trace.harm = harm_shown(trial);
+    trace.ending = document_word(trial.result.ending);
+    trace.heal_us = trial.result.repair_time.time_since_epoch().count();
+    trace.deliveries = system.thresholds(trial.scenario).deliveries;
+    add_subjects(trial, trace);
     for (scenarios::CheckLine& line : check_lines(trial.scenario, trial.result))
         trace.checks.push_back({std::move(line.text), line.passes});
-    for (std::size_t node = 0; node < recording.nodes.size(); ++node)
-        trace.nodes.push_back({recording.nodes[node], std::string(word(recording.roles[node]))});
-    for (std::uint32_t fault = 0; fault < trial.plan.faults.size(); ++fault)
-        trace.faults.push_back({.number = fault + 1,
-                                .text = fault_text(trial.plan.faults[fault]),
-                                .fired = std::ranges::count(trial.result.inert_faults, fault) == 0,
-                                .need = "",
-                                .command = ""});
     if (recording.script != nullptr)
         std::tie(trace.script_file, trace.script) =
             std::tie(recording.script->name, recording.script->lines);
-    trace.handler_lines.assign(recording.handler_lines.begin(), recording.handler_lines.end());
-    for (std::uint32_t fault = 0; fault < trial.plan.faults.size(); ++fault)
-        if (const auto place = place_of(recording, trial.plan.faults[fault], fault))
-            trace.faults[fault].place = {place->line->path, std::string(place->side), place->fired,
-                                         place->label};
     for (const auto& each : trial.result.verdicts)
         trace.promises.push_back(promise_of(trial, each, why));
-    for (const auto& total : trial.result.totals)
-        trace.totals[std::string(total.name)] = total.value;
-    // A pipeline's own totals do not have these. A zero could mislead: they leave out counters.
-    if (!system.handler_steps().empty())
-        for (const auto& [name, count] :
-             {std::pair{"messages_lost", trial.result.outcomes.lost},
-              {"messages_done_twice", trial.result.outcomes.answered_twice}})
-            if (count > 0) trace.totals[name] = count;
     const auto paths = system.rare_paths();
     for (std::size_t path = 0; path < paths.size(); ++path)
         trace.reached.push_back({std::string(paths[path].name), std::string(paths[path].meaning),
@@ -419,11 +429,6 @@ Trace trace_of(const Trial& trial, const scenarios::States& states,
     add_steps(recording, window, trace);
     if (const TracePromise* const broken = trace.first_broken())
         trace.test = test_of(trial, *broken);
-    for (scenarios::MessageLife& life : system.lives(recording))
-        trace.runs.push_back({std::move(life.name), std::move(life.first_name), life.key,
-                              std::move(life.content), std::move(life.status),
-                              std::move(life.reason), life.accepted, life.told, life.forgotten,
-                              std::move(life.counts)});
     add_tables(states, trace);
     return trace;
 }

@@ -22,6 +22,10 @@ struct WhyBroken {
 /// Converts a recorded step into a TraceStep, without its changes to tables.
 TraceStep trace_step(const scenarios::Recording& recording, const sim::Step& step);
 
+/// The part of a trace that says what happened. Its promises have only their names, because their
+/// verdicts and explanations take longer to write than the steps.
+Trace trace_of_steps(const Trial& trial, const scenarios::States& states);
+
 /// Builds the trace of one trial, without neighbours. `states` supplies that trial's tables. If
 /// `why` is given, the sentences about its promise use the explanation's findings.
 Trace trace_of(const Trial& trial, const scenarios::States& states,

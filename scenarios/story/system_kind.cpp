@@ -23,17 +23,6 @@ std::uint64_t Deployment::changes() const {
     return sum;
 }
 
-StateSnapshot Deployment::snapshot(sim::StepNumber after, sim::Instant at) {
-    StateSnapshot state{.after = after, .at = at};
-    for (const model::Part* const part : parts()) part->tables(state.tables);
-    for (const model::Table& table : state.tables) {
-        const auto node = world().find_node(table.node);
-        state.clocks[table.node] =
-            node ? world().wall_now(*node) - sim::wall_start : world().now().time_since_epoch();
-    }
-    return state;
-}
-
 std::vector<WordSetting> SystemKind::word_settings(const Scenario& scenario) const {
     std::vector<WordSetting> all;
     for (const Setting& setting : settings(scenario))

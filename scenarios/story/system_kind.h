@@ -59,9 +59,8 @@ public:
 
     virtual sim::World& world() = 0;
     virtual std::span<const model::Part* const> parts() const = 0;
-    /// A counter that changes whenever the result of `snapshot` may have changed.
+    /// A counter that changes whenever the tables of a part may have changed.
     virtual std::uint64_t changes() const;
-    StateSnapshot snapshot(sim::StepNumber after, sim::Instant at);
     /// Null if the system cannot tell when two states are the same.
     virtual std::unique_ptr<StateKey> make_state_key() { return nullptr; }
     /// Lets the system add its own notes to the recording. Call it before the trial runs.
