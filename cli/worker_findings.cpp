@@ -230,7 +230,7 @@ reports::FindingReport WorkerFiles::keep_trial(const tester::Finding& finding,
     told.replay = replay_line(told.case_file);
 
     write_output(fs::absolute(told.case_file), write_case(case_of(finding, result)));
-    reports::WorkerTrial trial = {result.broker, worker_line(), told.replay, {}};
+    reports::WorkerTrial trial = {result.broker, worker_line(), told.replay, {}, told.other_keys};
     for (std::uint32_t message = 1; message <= finding.record.keys.size(); ++message)
         trial.shown_keys.push_back(shown_key(result.setup, message));
     write_output(fs::absolute(told.page), reports::html(reports::worker_trace(finding, trial)));

@@ -67,19 +67,24 @@ function show_try(trial) {
     for (const each of neighbours) knobs.set(each.path ?? "", [...(knobs.get(each.path ?? "") ?? []), each]);
     const values = new Map((trial.about.knobs ?? []).map((knob) => [knob.path, knob.value]));
     const promise = main_promise(trial.about);
-    const keeps = (each) => promise && each.verdicts?.[promise.name] === "holds";
-    const option = (each, text) =>
-        el(
-            "option",
-            {value: each.title},
-            `${text}${keeps(each) ? "  ✓ keeps it" : each.outcome !== trial.about.outcome ? "  ≠" : ""}`,
-        );
+    const fixes = new Set(passing_neighbours(trial.about));
+    const keeps = (each) => fixes.has(each);
+    // A change that was not proven may only move the race, so it gets no tick.
+    const note = (each) => {
+        if (keeps(each)) return "  ✓ keeps it";
+        if (promise && each.verdicts?.[promise.name] === "holds") return "  (holds in this trial only)";
+        return each.outcome === trial.about.outcome ? "" : "  ≠";
+    };
+    const option = (each) => {
+        const is_plain_value = each.path && !/^[[{]/.test(each.value);
+        return el("option", {value: each.title}, (is_plain_value ? each.value : each.title) + note(each));
+    };
     const knob = ([path, each]) => {
         const select = el(
             "select",
             {"data-path": path, "aria-label": path || "faults"},
             el("option", {value: ""}, path ? (values.get(path) ?? "unchanged") : "all faults"),
-            ...each.map((one) => option(one, path ? one.value : one.title)),
+            ...each.map(option),
         );
         select.addEventListener("change", () => view.change({try: select.value}));
         const [, group, name] = /^(?:(.*)\.)?(.*)$/s.exec(path || "leave out a fault");
@@ -104,17 +109,9 @@ function show_try(trial) {
             {class: "lead"},
             `redeliver ran each of these ${neighbours.length} trials with the same story, seed and faults, but with one setting changed or one fault removed. A change that helps here may cause harm in other trials. Only the fixes at the top of the page were tested against the whole story.`,
         ),
-        el(
-            "div",
-            {class: "try_grid"},
-            el("div", {class: "knobs"}, ...[...knobs].map(knob)),
-            el(
-                "div",
-                {},
-                el("div", {id: "tried", class: "tried"}),
-                el("div", {id: "compare", class: "compare"}),
-            ),
-        ),
+        el("div", {class: "knobs"}, ...[...knobs].map(knob)),
+        el("div", {id: "tried", class: "tried"}),
+        el("div", {id: "compare", class: "compare"}),
     );
 }
 
@@ -170,17 +167,18 @@ function show_tried_verdict(trial, neighbour) {
             ),
             el("h3", {}, neighbour.title),
         ),
-        el(
-            "p",
-            {class: "changes"},
-            "The result of that trial is ",
-            el("b", {}, outcome_words[neighbour.outcome] ?? neighbour.outcome),
-            neighbour.outcome === about.outcome
-                ? ", the same as for this one."
-                : verdict === "holds" && promise?.expected === "breaks"
-                  ? ", because the story expects the promise to break."
-                  : ".",
-        ),
+        promise && verdict === "holds" && !passing_neighbours(about).includes(neighbour)
+            ? el("p", {class: "changes"}, "This is not a proven fix: the promise may break at another timing or fault.")
+            : null,
+        neighbour.outcome === about.outcome
+            ? null
+            : el(
+                  "p",
+                  {class: "changes"},
+                  "The result of that trial is ",
+                  el("b", {}, outcome_words[neighbour.outcome] ?? neighbour.outcome),
+                  verdict === "holds" && promise?.expected === "breaks" ? ", because the story expects the promise to break." : ".",
+              ),
         changed.length === 0
             ? el("p", {class: "changes"}, "No promise has a different verdict.")
             : el(

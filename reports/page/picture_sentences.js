@@ -43,6 +43,27 @@ const pictureSentenceOfKind = new Map([
     ["Concluded", "end"],
 ]);
 
+/** Kinds whose own words make no sentence. They are told only if nothing else happens at their instant. */
+const pictureSentenceOfMinorKind = new Map([
+    ["AnsweredNobody", "answered_nobody"],
+    ["CommitRefused", "commit_refused"],
+    ["ConsumerSubscribed", "subscribed"],
+    ["DelayEnded", "due"],
+    ["HalfMessageChecked", "half_checked"],
+    ["HalfMessageParked", "half_parked"],
+    ["HalfMessageStored", "half_stored"],
+    ["IsrChanged", "isr_changed"],
+    ["LateAcknowledgement", "sends"],
+    ["LeaderChanged", "leader_changed"],
+    ["LocalTransactionCommitted", "local_commit"],
+    ["PartitionsAdded", "partitions_added"],
+    ["QueuesAssigned", "queues_assigned"],
+    ["RecordReplicated", "result_readable"],
+    ["RunUnknown", "run_unknown"],
+    ["SendReturned", "send_returned"],
+    ["TransactionEnded", "transaction_ended"],
+]);
+
 /** What the handlers and services of a pipeline report, by the words of the timeline. */
 const pictureSentenceOfWords = new Map([
     ["reads the row", "row_read"],
@@ -145,7 +166,7 @@ function pictureTell(step, events, context, cast) {
     if ((isUnseen && !events.length) || kind === "Stalled") return null;
     const tone = mark === "absorbed" ? skipTone : ["lost", "forgot", "crash"].includes(mark) ? "bad" : "";
     const isCommand = /^[A-Z]{3,}\b/.test(what) && cast.zones.has(actor) && !isAtServer && !cast.isHidden(actor);
-    return told(isCommand ? "sends" : pictureFallback(what, message), 0, {tone});
+    return told(pictureSentenceOfMinorKind.get(kind) ?? (isCommand ? "sends" : pictureFallback(what, message)), 0, {tone});
 }
 
 /** The sentence for a pipeline's committed row, by the start of the step's words. */

@@ -363,7 +363,7 @@ function show_prevented(trial) {
         lines.push(
             remedy(
                 "✓",
-                [el("b", {}, each.title), `${each.title === `${each.path} = ${each.value}` ? "" : ": this"} keeps it${cost_of(about, each)}`],
+                [each === passing[0] ? "" : "Or instead: ", el("b", {}, each.title), `${each.title === `${each.path} = ${each.value}` ? "" : ": this"} keeps it${cost_of(about, each)}`],
                 each.title,
             ),
         );

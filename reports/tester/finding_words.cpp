@@ -228,6 +228,10 @@ std::string damage_of(const tester::Finding& finding) {
         text.replace(0, 2, "{key}");
     else
         text.insert(0, "{key}: ");
+    if (const auto count = finding.record.effects.find(finding.breach.message);
+        finding.breach.promise == Promise::none_twice && count != finding.record.effects.end() &&
+        count->second > 1)
+        text += fmt::format(" ({} effects where the baseline has 1)", count->second);
     return finding.breach.service.empty() ? text
                                           : fmt::format("{}, in {}", text, finding.breach.service);
 }

@@ -504,6 +504,7 @@ Trace worker_trace(const tester::Finding& finding, const WorkerTrial& trial) {
     FindingReport words = in_words(finding);
     if (!record.application && finding.breach.message > 0)
         words.key = trial.shown_keys.at(finding.breach.message - 1);
+    words.other_keys = trial.other_keys;
     trace.sentence = record.application
                          ? fmt::format("This happens when {}.", words.when)
                          : fmt::format("Real workers on {}: {}.", trial.broker, sentence(finding));

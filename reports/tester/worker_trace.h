@@ -16,6 +16,8 @@ struct WorkerTrial {
     /// The message keys that reports show (`o-1`, `o-2`) in place of the real ones, which can
     /// differ from trial to trial.
     std::vector<std::string> shown_keys;
+    /// The other messages that the fault damaged, before the trial was shrunk.
+    std::vector<std::string> other_keys;
 };
 
 /// The trial of a finding as a trace: the workers' requests and output, the faults, the effects and

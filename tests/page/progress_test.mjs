@@ -92,6 +92,8 @@ async function check(open) {
         await tab.load(address("lose-a-message.html"));
         await stored();
         assert.equal(await finished(), "", "no page brings back what was reset");
+        await tab.value(`localStorage.setItem("redeliver-challenges-won", "lose-a-message")`);
+        assert.equal(await finished(), "lose-a-message.html", "the wins that release 0.8 stored are kept");
     } finally {
         await tab.stop();
     }

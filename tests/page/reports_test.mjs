@@ -31,9 +31,11 @@ const worker = ["python3", "-B", inProject("tests/page/talking_worker.py"), "no_
 write("worker", 1, "test", "--effects", "cat done.txt", "--only", "killed-before", "--messages", "1", "--", ...worker);
 write("restart", 0, "report", "killed-process-forgets-nothing", "--no-hints");
 write("cost", 0, "report", "crash-before-xack", "--no-hints", "--set", "expect={}");
+write("design", 0, "report", "lost-update");
+write("kafka", 0, "report", "commit-after-work", "--no-hints");
 const pages = [
     ...["suite", "suite/ack-after-work/1", "stories", "script", "script/harmless-repeat/card_exactly_once"],
-    ...["application", "application/lost", "worker", "worker/twice-o-1"],
+    ...["application", "application/lost", "worker", "worker/twice-o-1", "design"],
 ];
 
 const browser = await Browser.start(program);
@@ -56,6 +58,19 @@ async function checkTrialPages() {
     await tab.value("by_id('workbench').scrollIntoView()");
     await tab.settle();
     assert.deepEqual(await all(".row.is-broken .what", "each.scrollWidth <= each.clientWidth && each.textContent"), ["takes effect again"]);
+
+    assert.match(await tab.value("document.body.innerText"), /o-1 is processed again \(2 effects where the baseline has 1\)/);
+
+    await tab.load(address("kafka"));
+    const reasons = await tab.value("page.trial.about.promises.find(({name}) => name === 'handled_once').why.map(({text}) => text)");
+    assert.equal(reasons.filter((each) => each.includes("the group has not committed that offset")).length, 1, reasons.join("\n"));
+
+    await tab.load(address("design"));
+    const choices = await all(".knobs option", "each.textContent");
+    assert.deepEqual(choices.filter((each) => /^[[{]/.test(each)), [], "a change is named in words");
+    const fixes = await tab.value("page.trial.about.explanation.passing");
+    assert.deepEqual(choices.filter((each) => each.includes("✓")).sort(), fixes.map((each) => `${each}  ✓ keeps it`).sort());
+    assert.ok(choices.includes("kafka  (holds in this trial only)"), choices.join("\n"));
 
     await tab.load(address("suite/ack-after-work/1"));
     await tab.click(".promise .step");

@@ -126,6 +126,21 @@ std::string text_of(std::string_view Wording::*pattern, const StepContext& conte
                                          : cluster_text(wording.*pattern, context);
 }
 
+/// A repeated poll names what is missing, because no step shows a commit that never happened.
+std::string delivery_sentence(const StepContext& context) {
+    const auto own = payload_of<Appended>(context.step);
+    for (const sim::Step* step = context.recording.find(context.step.previous); step != nullptr;
+         step = context.recording.find(step->previous)) {
+        if (step->kind != Delivered::kind && step->kind != OffsetCommitted::kind) continue;
+        const auto earlier = payload_of<Appended>(*step);
+        if (earlier.partition != own.partition || earlier.offset != own.offset) continue;
+        if (step->kind == OffsetCommitted::kind) break;
+        return record_text(polled_sentence, context) +
+               ", again: the group has not committed that offset";
+    }
+    return record_text(polled_sentence, context);
+}
+
 constexpr auto steps_of_kafka = [] {
     std::array<StepInfo, wordings.size()> infos{};
     for (std::size_t i = 0; i < infos.size(); ++i) {
@@ -146,6 +161,7 @@ constexpr auto steps_of_kafka = [] {
         for (const StepKind in_broker :
              {Appended::kind, DuplicateIgnored::kind, OffsetCommitted::kind})
             if (wording.kind == in_broker) info.node = broker_of;
+        if (wording.kind == Delivered::kind) info.sentence = delivery_sentence;
         if (wording.kind == Published::kind)
             info.place = [](const sim::Step& step) { return step.as<Published>()->topic; };
     }
