@@ -265,8 +265,8 @@ const tests = {
         await until(tab, "document.body.dataset.state");
         assert.equal((await story(tab)).name, "lost-update");
         const lessons = await tab.value("playground.course.lessons");
-        // The other pages are the index, the playground and the five challenges.
-        assert.equal(lessons.length, readdirSync(course).filter((file) => file.endsWith(".html")).length - 7);
+        // The other pages are the index, the playground, the five challenges and the three scripts.
+        assert.equal(lessons.length, readdirSync(course).filter((file) => file.endsWith(".html")).length - 10);
         for (const lesson of lessons) {
             const data = readFileSync(resolve(course, `${lesson.name}.html`), "utf8").match(/id="course-data">(.*?)<\/script>/s)[1];
             const {breaks} = JSON.parse(data).lesson;
@@ -296,6 +296,27 @@ const tests = {
         await save(tab, "step-order.json");
         assert.match(run("redeliver grade .").stdout, /10\/10/);
         await finish(tab);
+    },
+
+    async "shows the failure of each script of the route at its line, and proves its repair"() {
+        const deadLetter = "if (!ok) await db.query(`INSERT INTO dead_letters VALUES ($1, $2) ON CONFLICT DO NOTHING`, [m.id, m.attempt]);";
+        const repairs = {
+            "acknowledge-last": [["await m.ack();", "// Not yet."], ["[m.id]);", "[m.id]); await m.ack();"]],
+            "harmless-repeat": [["uuid()", "m.id"], ["VALUES ($1)", "VALUES ($1) ON CONFLICT DO NOTHING"]],
+            "three-deliveries": [["if (!ok) return m.nack();", `if (!ok && m.attempt < 3) return m.nack(); ${deadLetter}`]],
+        };
+        for (const [name, edits] of Object.entries(repairs)) {
+            const tab = await browser.open(pathToFileURL(resolve(course, `${name}.exercise.html`)).href);
+            await tab.load(await tab.value("document.querySelector('.task a.primary').href"));
+            await until(tab, "document.body.dataset.state");
+            assert.match(await search(tab, "prove"), /promises? break/, name);
+            assert.match(await text(tab, ".why .line"), /^line 1\d$/, name);
+            for (const [old, repaired] of edits) await retype(tab, old, repaired);
+            assert.equal(await search(tab, "prove"), "No single fault of these kinds breaks a promise", name);
+            await save(tab, `${name}.js`);
+            assert.match(run(`redeliver grade . --exercise ${name}`).stdout, /10\/10/, name);
+            await finish(tab);
+        }
     },
 
     async "takes an option that is still being typed, and drops a step where the line shows"() {
