@@ -94,7 +94,7 @@ function show_verdict(trial) {
                     ".",
                 )
               : null,
-        el("p", {class: "story"}, about.sentence),
+        el("p", {class: about.is_real || about.outcome === "as_expected" ? "story" : "story unmet"}, about.sentence),
         handler_list(about),
         ...complaints.map((complaint) => el("p", {class: "complaint"}, about.is_real ? "" : "✗ ", complaint)),
         about.checks?.length
@@ -407,7 +407,7 @@ function no_chance({futures, back_to, is_halved}) {
 function cost_of(about, neighbour) {
     const broken = (about.promises ?? [])
         .filter(({name, verdict}) => verdict === "holds" && neighbour.verdicts[name] === "violated")
-        .map(({name}) => name.replaceAll("_", " "));
+        .map(({name, expected}) => name.replaceAll("_", " ") + (expected === "holds" ? "" : " (which this story allows)"));
     return broken.length === 0 ? "" : `; but then it breaks ${broken.join(", ")}`;
 }
 
@@ -415,7 +415,7 @@ function remedy(sign, text, title = "", command = "") {
     return el(
         "li",
         {},
-        el("span", {class: "sign"}, sign),
+        el("span", {class: sign === "✓" ? "sign good" : "sign"}, sign),
         el("span", {}, ...text),
         title
             ? el(

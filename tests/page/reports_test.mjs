@@ -73,6 +73,7 @@ async function checkTrialPages() {
     assert.ok(choices.includes("kafka  (holds in this trial only)"), choices.join("\n"));
 
     await tab.load(address("suite/ack-after-work/1"));
+    assert.match(await tab.value(`getComputedStyle(document.querySelector(".story"), "::before").content`), /as it was written/);
     await tab.click(".promise .step");
     assert.deepEqual(await all(".row.now", "each.getBoundingClientRect().bottom <= innerHeight"), [true], "See step N shows that step");
     await tab.click(`[data-toggle="scale"]`);
