@@ -56,7 +56,7 @@ function searchResult(kind, search, open) {
               : ["warn", search.outcome === "wrong" ? "Not as the story expects" : "Not enough was tested"];
     const limits =
         kind === "prove"
-            ? "Each trial had the messages of seed 1 and at most one fault, in place of the story's own faults. Run tries those."
+            ? "Each trial had the messages of seed 1 and its faults in place of the story's own. Run tries those."
             : "Seeds are samples. Prove tries every single fault.";
     /** @param {PromiseCounts[]} promises */
     const list = (promises) => tag("ul", {class: "promises"}, promises.map((each) => promiseItem(each, search.trials, open)));

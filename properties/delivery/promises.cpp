@@ -197,7 +197,7 @@ void DeadLettersDeserved::on_broker(Meaning meaning, const Occurrence& when) {
     if (inputs_.messages.get(when.message).always_fails) return;
     if (meaning == Meaning::delivered) matters();
     if (meaning == Meaning::dead_lettered)
-        violate(when, "is dead-lettered although it could succeed");
+        violate(when, "is dead-lettered although the story does not mark it as poison");
 }
 
 }  // namespace redeliver::properties

@@ -131,12 +131,12 @@ class Diagram {
         // On paper nothing can be scrolled into view: all has its room, and is made smaller afterwards.
         const width = this.prints ? 740 + 34 * lanes : this.scroller.clientWidth;
         if (!width) return;
-        this.is_narrow = width < 520;
+        this.is_narrow = width < (this.is_compact ? 760 : 520);
         this.scroller.classList.toggle("narrow", this.is_narrow);
         this.scroller.classList.toggle("compact", this.is_compact);
         const is_pipeline = Boolean(this.trial.about.handler_lines);
         this.gutter = this.is_narrow ? 40 : this.is_compact ? 108 : 112;
-        const text = this.is_narrow ? (lanes > 5 ? 158 : 200) : this.is_compact ? 190 : lanes > 7 ? 540 : 360;
+        const text = this.is_narrow ? Math.max(lanes > 5 ? 158 : 200, this.is_compact ? width / 2 : 0) : this.is_compact ? 190 : lanes > 7 ? 540 : 360;
         this.lane_width = Math.floor(
             Math.min(
                 this.is_compact ? 52 : this.prints ? 34 : 64,

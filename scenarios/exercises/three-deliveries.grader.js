@@ -8,7 +8,7 @@ const poison = {address: ""};
 const kinds = [poison, healthy, {...healthy, isCounted: true}, {...poison, isCounted: true}];
 messages((n) => kinds[(n - 1) % kinds.length]);
 database({replication: "synchronous"});
-schema(`CREATE TABLE dead_letters (order_id text PRIMARY KEY, deliveries integer)`);
+schema(`CREATE TABLE failed_orders (order_id text PRIMARY KEY, deliveries integer)`);
 service("printer", {state: {calls: {}, printed: {}}}, ({id, address}, {calls, printed}) => {
     calls[id] = (calls[id] ?? 0) + 1;
     const isJammed = id === "message-3" && calls[id] < 3;
@@ -17,9 +17,9 @@ service("printer", {state: {calls: {}, printed: {}}}, ({id, address}, {calls, pr
     return {ok};
 });
 
-promise.each("Poison is set aside", (m, {printer, dead_letters}) => {
-    const isDead = dead_letters.some(({order_id}) => order_id === m.id);
+promise.each("Poison is set aside", (m, {printer, failed_orders}) => {
+    const isDead = failed_orders.some(({order_id}) => order_id === m.id);
     if (m.address) return (isDead || !printer.printed[m.id]) && "has an address, but is given up";
-    if (!isDead) return "is never added to dead_letters";
+    if (!isDead) return "is never added to failed_orders";
     return m.isCounted && printer.calls[m.id] !== 3 && `is sent to the printer ${printer.calls[m.id]} times`;
 });

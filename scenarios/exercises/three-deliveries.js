@@ -5,7 +5,7 @@ queues({orders: {timeout: "30s", attempts: 8}});
 workload({runs: 2});
 messages((n) => ({address: n === 2 ? "" : "1 Main Street"}));
 database({replication: "synchronous"});
-schema(`CREATE TABLE dead_letters (order_id text PRIMARY KEY, deliveries integer)`);
+schema(`CREATE TABLE failed_orders (order_id text PRIMARY KEY, deliveries integer)`);
 service("printer", {}, ({address}) => ({ok: Boolean(address)}));
 
 consume("orders", async (m) => {
@@ -16,9 +16,9 @@ consume("orders", async (m) => {
 });
 
 promise.noneLost("printer");
-promise.each("Poison is set aside", (m, {dead_letters}) => {
-    const dead = dead_letters.find(({order_id}) => order_id === m.id);
-    if (m.address) return dead && "has an address, but is in dead_letters";
-    if (!dead) return "is never added to dead_letters";
-    return dead.deliveries < 3 && `is given up at delivery ${dead.deliveries}`;
+promise.each("Poison is set aside", (m, {failed_orders}) => {
+    const dead = failed_orders.find(({order_id}) => order_id === m.id);
+    if (m.address) return dead && "has an address, but is in failed_orders";
+    if (!dead) return "is never added to failed_orders";
+    return dead.deliveries <= 3 && `is given up at delivery ${dead.deliveries}, and not at the fourth`;
 });

@@ -77,7 +77,7 @@ def give_up(after, then="return m.ack();"):
     return (
         "    const {ok}",
         f"""    if (m.attempt > {after}) {{
-        await db.query(`INSERT INTO dead_letters VALUES ($1, $2) ON CONFLICT DO NOTHING`, [m.id, m.attempt]);
+        await db.query(`INSERT INTO failed_orders VALUES ($1, $2) ON CONFLICT DO NOTHING`, [m.id, m.attempt]);
         {then}
     }}
     const {{ok}}""",

@@ -299,22 +299,29 @@ const tests = {
     },
 
     async "shows the failure of each script of the route at its line, and proves its repair"() {
-        const deadLetter = "if (!ok) await db.query(`INSERT INTO dead_letters VALUES ($1, $2) ON CONFLICT DO NOTHING`, [m.id, m.attempt]);";
+        const giveUp = (after) => [
+            "const {ok}",
+            `if (m.attempt > ${after}) { await db.query("INSERT INTO failed_orders VALUES ($1, $2) ON CONFLICT DO NOTHING", [m.id, m.attempt]); return m.ack(); } const {ok}`,
+        ];
         const repairs = {
             "acknowledge-last": [["await m.ack();", "// Not yet."], ["[m.id]);", "[m.id]); await m.ack();"]],
             "harmless-repeat": [["uuid()", "m.id"], ["VALUES ($1)", "VALUES ($1) ON CONFLICT DO NOTHING"]],
-            "three-deliveries": [["if (!ok) return m.nack();", `if (!ok && m.attempt < 3) return m.nack(); ${deadLetter}`]],
+            "three-deliveries": [giveUp(3)],
         };
         for (const [name, edits] of Object.entries(repairs)) {
             const tab = await browser.open(pathToFileURL(resolve(course, `${name}.exercise.html`)).href);
             await tab.load(await tab.value("document.querySelector('.task a.primary').href"));
             await until(tab, "document.body.dataset.state");
             assert.match(await search(tab, "prove"), /promises? break/, name);
-            assert.match(await text(tab, ".why .line"), /^line 1\d$/, name);
+            assert.match(await inTrial(tab, "document.querySelector('#page').textContent"), /line 1\d/, name);
             for (const [old, repaired] of edits) await retype(tab, old, repaired);
             assert.equal(await search(tab, "prove"), "No single fault of these kinds breaks a promise", name);
             await save(tab, `${name}.js`);
             assert.match(run(`redeliver grade . --exercise ${name}`).stdout, /10\/10/, name);
+            if (name === "three-deliveries") {
+                await retype(tab, "m.attempt > 3", "m.attempt >= 3");
+                assert.equal(await search(tab, "prove"), "1 promise breaks", "two tries are too few");
+            }
             await finish(tab);
         }
     },
