@@ -21,8 +21,6 @@ env:
   CCACHE_COMPILERCHECK: "%compiler% --version"
   # Whether a commit passes must not depend on luck.
   RC_PARAMS: seed=20261130
-  # This folder starts empty, so no job trusts a committed record.
-  REDELIVER_RECORDS: build/records
   REDELIVER_WERROR: "1"
 
 jobs:
@@ -38,7 +36,7 @@ jobs:
       long: ${{ steps.parts.outputs.long }}
     steps:
       - &checkout
-        uses: actions/checkout@v5
+        uses: actions/checkout@v7
         with:
           # The linters and the check of releases compare with old commits.
           fetch-depth: 0
@@ -46,7 +44,7 @@ jobs:
       - run: ./dev run
       - run: ./dev test
       - run: ./dev format --check
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         with:
           path: ${{ env.CCACHE_DIR }}
           key: ccache-${{ github.sha }}
@@ -54,8 +52,9 @@ jobs:
         id: parts
         run: |
           as_json() { python3 -c 'import json, sys; print(json.dumps(sys.stdin.read().split()))'; }
-          short=$(./dev judge --within 0 --plan | as_json)
-          long=$(./dev judge --plan | as_json)
+          parts=$(./dev judge --list | cut --delimiter ' ' --fields 1)
+          short=$(grep /short <<<"$parts" | as_json)
+          long=$(grep --invert-match /short <<<"$parts" | as_json)
           printf 'short=%s\nlong=%s\n' "$short" "$long" >> "$GITHUB_OUTPUT"
 
   check:
@@ -73,6 +72,22 @@ jobs:
       - run: ./dev check "$CHECK"
         env:
           CHECK: ${{ matrix.check }}
+
+  tests:
+    needs: build
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    container: *debian
+    strategy:
+      fail-fast: false
+      matrix:
+        label: [models, simulator, tester, long]
+    steps:
+      - *checkout
+      - uses: ./.github/actions/prepare
+      - run: ./dev test -L "$LABEL"
+        env:
+          LABEL: ${{ matrix.label }}
 
   short:
     needs: build

@@ -23,7 +23,7 @@ jobs:
       - uses: actions/checkout@v4
       - run: sudo apt-get install --yes "$PACKAGE"
       # "Re-run failed jobs" continues the journal of the previous attempt.
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: shards
           key: journal-${{ github.run_id }}-${{ matrix.shard }}-${{ github.run_attempt }}
@@ -31,7 +31,7 @@ jobs:
       - run: redeliver run standard --seeds 10000000 --shard "$SHARD" --out shards
         # This is below GitHub's limit for a job, so that there is time to save the journal.
         timeout-minutes: 340
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: failure() || cancelled()
         with:
           path: shards
@@ -50,7 +50,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: sudo apt-get install --yes "$PACKAGE"
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: shard-*
           path: shards

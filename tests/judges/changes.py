@@ -1,15 +1,16 @@
-"""Finds the files that a change touches, and the parts that it bears on."""
+"""Finds the files that a change touches, and the tests that folders.toml names for them.
+
+As a program, it prints the ctest labels that the change needs, or `all`.
+"""
 
 from __future__ import annotations
 
 import os
 import subprocess
-from pathlib import Path
+import tomllib
+from pathlib import Path, PurePosixPath
 
-from parts import RECORD, Part
-
-BASE_VARIABLE = "REDELIVER_BASE"
-RECORDS = (RECORD, "tests/lint/tidy_passed.txt")
+FOLDERS = "tests/judges/folders.toml"
 # The manual has a check of its own, which always runs.
 MANUAL_ENDINGS = (".md", ".png")
 
@@ -27,42 +28,33 @@ def changed_files(root: Path) -> set[str] | None:
     A fresh clone does not differ from its origin, although its last commits may be untested. So no
     difference means that the change is unknown.
     """
-    base = git(root, "merge-base", "--", os.environ.get(BASE_VARIABLE) or "origin/HEAD", "HEAD")
+    base = git(root, "merge-base", "--", os.environ.get("REDELIVER_BASE") or "origin/HEAD", "HEAD")
     if base is None:
         return None
     tracked = git(root, "diff", "-z", "--name-only", "--no-renames", base.strip())
     untracked = git(root, "ls-files", "-z", "--others", "--exclude-standard")
     if tracked is None or untracked is None:
         return None
-    # An earlier stage of CI may have written the records.
-    return set((tracked + untracked).split("\0")) - {"", *RECORDS} or None
+    return set((tracked + untracked).split("\0")) - {""} or None
 
 
-def affected(inputs: dict[Part, set[str]], changed: set[str] | None) -> list[Part]:
-    """Returns the parts that the change bears on.
-
-    A file that is an input of none of them, such as a deleted source or a list of sources, could
-    affect any. So could an unknown change.
-    """
+def needed_tests(root: Path, column: str) -> list[str] | None:
+    """Returns the `labels` or the `suites` that the change needs, the nearest first. None means all."""
+    changed = changed_files(root)
     if changed is None:
-        return list(inputs)
-    # An input PAGE#SECTION stands for its page.
-    files = {part: {name.partition("#")[0] for name in names} for part, names in inputs.items()}
-    code = {name for name in changed if not name.endswith(MANUAL_ENDINGS)}
-    if code.difference(*files.values()):
-        return list(inputs)
-    return [part for part, names in files.items() if names & changed or not names]
+        return None
+    rows = tomllib.loads((root / FOLDERS).read_text())
+    ranked: list[tuple[int, str]] = []
+    for name in changed:
+        if name.endswith(MANUAL_ENDINGS):
+            continue
+        folder = next((str(each) for each in PurePosixPath(name).parents if str(each) in rows), None)
+        if folder is None:
+            return None
+        ranked += enumerate(rows[folder].get(column, ()))
+    return list(dict.fromkeys(name for _, name in sorted(ranked)))
 
 
-def nearest_first(inputs: dict[Part, set[str]], changed: set[str] | None) -> list[Part]:
-    """Sorts the parts with a changed input first. Of those, the one with the fewest inputs is the nearest.
-
-    For example, the comparison with Redis has 360 inputs, and the test of the exports has 1,700. Both
-    run through the Redis model, but only the first exists to test it.
-    """
-
-    def distance(part: Part) -> tuple[bool, int]:
-        names = inputs[part]
-        return bool(changed is not None and names and not names & changed), len(names)
-
-    return sorted(inputs, key=distance)
+if __name__ == "__main__":
+    labels = needed_tests(Path.cwd(), "labels")
+    print("all" if labels is None else "|".join(labels))

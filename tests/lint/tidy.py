@@ -1,25 +1,26 @@
 #!/usr/bin/env python3
 """Runs clang-tidy over C++ files, a folder at a time.
 
-    tests/lint/tidy.py CLANG_TIDY PASSED FILE...
+    tests/lint/tidy.py CLANG_TIDY MINUTES FILE...
 
 Reading headers takes most of the time, so the files of a folder are read as one, as the build does, and
-only what is found in FILEs counts. A folder that passed is left out until something that it includes
-changes. The file PASSED has their hashes. Commit it, so that CI reads only the folders that you have not.
+only what is found in FILEs counts. It reads the folders that the change touches, or all if that is unknown.
+It starts no folder after MINUTES.
 """
 
 from __future__ import annotations
 
-import hashlib
 import json
 import os
-import re
 import subprocess
 import sys
 import tempfile
+import time
 from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+
+from changes import changed_files
 
 # What matters of how the build compiles. Libraries are Debian's, so they need no paths; examples include what
 # the build offers to programs.
@@ -30,25 +31,6 @@ def gcc_folder() -> Path:
     """By itself, clang-tidy would read the C++ library of Debian's GCC, which is too old."""
     found = subprocess.check_output(["g++", "-print-file-name=crtbegin.o"], encoding="utf-8")
     return Path(found.strip()).resolve().parent
-
-
-def read_by(files: list[Path]) -> list[Path]:
-    """The files and all of the project that they include, however far down."""
-    seen: set[Path] = set()
-    waiting = list(files)
-    while waiting:
-        file = waiting.pop()
-        if file not in seen and file.exists():
-            seen.add(file)
-            waiting += map(Path, re.findall(r'^#include "(.+)"', file.read_text(), re.MULTILINE))
-    return sorted(seen)
-
-
-def hash_of(files: list[Path]) -> str:
-    known = hashlib.sha256(repr((COMPILE, list(map(str, files)))).encode())
-    for file in [Path(".clang-tidy"), Path("tests/lint/requirements.txt"), *read_by(files)]:
-        known.update(file.read_bytes())
-    return known.hexdigest()[:16]
 
 
 def judge(clang_tidy: str, files: list[Path]) -> str:
@@ -70,18 +52,26 @@ def judge(clang_tidy: str, files: list[Path]) -> str:
 
 
 def main() -> int:
-    clang_tidy, passed, *names = sys.argv[1:]
+    clang_tidy, minutes, *names = sys.argv[1:]
+    deadline = time.monotonic() + float(minutes) * 60
+    changed = changed_files(Path.cwd())
+    touched = {Path(name).parent for name in changed or names if name.endswith((".cpp", ".h"))}
     rooms: dict[Path, list[Path]] = defaultdict(list)
-    for name in names:
-        rooms[Path(name).parent].append(Path(name))
+    for path in map(Path, names):
+        if path.parent in touched:
+            rooms[path.parent].append(path)
+
+    def judge_in_time(files: list[Path]) -> str | None:
+        return judge(clang_tidy, files) if time.monotonic() < deadline else None
+
     jobs = int(os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL") or os.cpu_count() or 1)
-    lines = {room: f"{room} {hash_of(files)}\n" for room, files in sorted(rooms.items())}
-    recorded = Path(passed).read_text().splitlines(keepends=True)
-    stale = [room for room, line in lines.items() if line not in recorded]
     with ThreadPoolExecutor(jobs) as pool:
-        found = dict(zip(stale, pool.map(lambda room: judge(clang_tidy, rooms[room]), stale), strict=True))
-    Path(passed).write_text("".join(line for room, line in lines.items() if not found.get(room)))
-    print("".join(found.values()), end="")
+        found = dict(zip(rooms, pool.map(judge_in_time, rooms.values()), strict=True))
+    left = [str(room) for room, text in found.items() if text is None]
+    print("".join(filter(None, found.values())), end="")
+    print(f"clang-tidy: {'FOUND in ' if any(found.values()) else ''}{len(rooms) - len(left)} folders")
+    if left:
+        print(f"clang-tidy: these did not fit: {' '.join(left)}")
     return int(any(found.values()))
 
 

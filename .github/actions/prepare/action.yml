@@ -20,13 +20,13 @@ runs:
       run: |
         restriction=/proc/sys/kernel/apparmor_restrict_unprivileged_userns
         if [[ -e $restriction ]]; then echo 0 > "$restriction"; fi
-    - uses: actions/cache/restore@v4
+    - uses: actions/cache/restore@v5
       with:
         path: ${{ env.CCACHE_DIR }}
         key: ccache-${{ github.sha }}
         restore-keys: ccache-
     # The compilers, actionlint and some servers come from conda-forge.
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
     - name: Install GCC, CMake, Python and Node.js
