@@ -6,11 +6,11 @@
 #include <set>
 #include <vector>
 
+#include "cli/course/lesson_files.h"
 #include "cli/exercises/exercise.h"
-#include "cli/explore.h"
-#include "cli/inputs.h"
-#include "cli/lesson_files.h"
-#include "cli/shell_files.h"
+#include "cli/inputs/inputs.h"
+#include "cli/search/explore.h"
+#include "cli/syntax/shell_files.h"
 #include "explore/bugs/hunters.h"
 #include "explore/bugs/planted_bug.h"
 #include "properties/checking/property.h"
@@ -19,7 +19,7 @@
 #include "scenarios/catalog/settings.h"
 #include "scenarios/story/fault_kinds.h"
 #include "scenarios/story/system_kind.h"
-#include "tester/history/fault.h"
+#include "tester/evidence/fault.h"
 
 namespace redeliver::cli::shell {
 namespace {

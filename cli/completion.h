@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "cli/command_info.h"
+#include "cli/syntax/command_info.h"
 
 namespace redeliver::cli::shell {
 

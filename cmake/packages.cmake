@@ -18,7 +18,7 @@ foreach(function IN ITEMS __pthread_key_create pthread_cond_broadcast pthread_co
     target_link_options(redeliver_static PRIVATE LINKER:--undefined=${function})
 endforeach()
 
-# cli/course_playground.cpp finds the page by this symbol. A compiler would take minutes over so long an array.
+# cli/course/course_playground.cpp finds the page by this symbol. A compiler would take minutes over so long an array.
 if(REDELIVER_PLAYGROUND)
     file(CONFIGURE OUTPUT playground_page.cpp CONTENT [[
 asm(".section .rodata\n.global redeliver_playground_page\nredeliver_playground_page:\n"

@@ -115,7 +115,7 @@ struct WorkerFault {
         /// A request to a server that carries no messages, such as a service or a database.
         call,
         /// The tester chooses the steps by their role in a user's request or in a background job
-        /// (see tester/campaign/planning/plans.h).
+        /// (see tester/plan/plans.h).
         by_role,
         /// No step. The fault is planned only for moments without a request, such as idle time.
         none

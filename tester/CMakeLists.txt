@@ -1,10 +1,18 @@
 add_folder_library(tester
     NO_ENGINE
+        campaign/campaign_run.cpp
+        campaign/case_replay.cpp
+        campaign/operation_runs.cpp
+        campaign/run.cpp
+        campaign/run_attempt.cpp
+        campaign/run_context.cpp
+        campaign/run_pace.cpp
+        campaign/time_estimate.cpp
         campaign/baselines/application_baselines.cpp
         campaign/baselines/background_work.cpp
         campaign/baselines/flow_operations.cpp
         campaign/baselines/only_sqlite.cpp
-        campaign/campaign_run.cpp
+        campaign/confirming/branch_plan.cpp
         campaign/confirming/campaign.cpp
         campaign/confirming/confirmed_findings.cpp
         campaign/confirming/failing_message.cpp
@@ -16,18 +24,6 @@ add_folder_library(tester
         campaign/horizon/horizon.cpp
         campaign/horizon/shared_wait.cpp
         campaign/horizon/trial_progress.cpp
-        campaign/case_replay.cpp
-        campaign/operation_runs.cpp
-        campaign/planning/backlog_plan.cpp
-        campaign/planning/baseline.cpp
-        campaign/planning/branch_plan.cpp
-        campaign/planning/effect_plan.cpp
-        campaign/planning/job_plans.cpp
-        campaign/planning/limit_plans.cpp
-        campaign/planning/plans.cpp
-        campaign/planning/shards.cpp
-        campaign/planning/time_estimate.cpp
-        campaign/planning/trial_order.cpp
         campaign/result/campaign_result.cpp
         campaign/result/failed_baseline.cpp
         campaign/result/finding_details.cpp
@@ -37,10 +33,6 @@ add_folder_library(tester
         campaign/result/review.cpp
         campaign/result/shard_merge.cpp
         campaign/result/unmatched_patterns.cpp
-        campaign/run.cpp
-        campaign/run_attempt.cpp
-        campaign/run_context.cpp
-        campaign/run_pace.cpp
         campaign/running/application_evaluator.cpp
         campaign/running/application_gaps.cpp
         campaign/running/job_pool.cpp
@@ -57,9 +49,48 @@ add_folder_library(tester
         campaign/state/request_profile.cpp
         campaign/state/service_roles.cpp
         campaign/state/shared_evidence.cpp
+        campaign/stored/evidence_migration.cpp
+        campaign/stored/evidence_reader.cpp
+        campaign/stored/evidence_writer.cpp
         campaign/trials/follow_ups.cpp
         campaign/trials/kept_processes.cpp
         campaign/trials/script_runner.cpp
+        evidence/call_ids.cpp
+        evidence/call_names.cpp
+        evidence/calls.cpp
+        evidence/course.cpp
+        evidence/delayed_work.cpp
+        evidence/ending.cpp
+        evidence/fault.cpp
+        evidence/overlap.cpp
+        evidence/plan.cpp
+        evidence/promise.cpp
+        evidence/record.cpp
+        evidence/rows.cpp
+        evidence/server_faults.cpp
+        evidence/shapes.cpp
+        evidence/worker_log.cpp
+        evidence/excuses/best_effort_answers.cpp
+        evidence/excuses/questions.cpp
+        evidence/excuses/repeated_calls.cpp
+        evidence/excuses/rules.cpp
+        evidence/messages/cells.cpp
+        evidence/messages/decoding.cpp
+        evidence/messages/job_ids.cpp
+        evidence/messages/message_template.cpp
+        evidence/messages/message_tracker.cpp
+        evidence/messages/mime.cpp
+        evidence/messages/request_history.cpp
+        evidence/messages/statements.cpp
+        evidence/secrets/secret_names.cpp
+        evidence/secrets/secrets.cpp
+        evidence/secrets/text_replacer.cpp
+        evidence/values/changes.cpp
+        evidence/values/hashes.cpp
+        evidence/values/job_libraries.cpp
+        evidence/values/matching.cpp
+        evidence/values/parents.cpp
+        evidence/values/values.cpp
         findings/aftermath.cpp
         findings/courses.cpp
         findings/damage.cpp
@@ -69,285 +100,256 @@ add_folder_library(tester
         findings/step_labels.cpp
         findings/window_groups.cpp
         findings/windows.cpp
-        checks/accept_line.cpp
-        checks/accept_migration.cpp
-        checks/accept_upgrade.cpp
-        checks/accepted_endings.cpp
-        checks/accepted_findings.cpp
-        checks/accepted_windows.cpp
-        checks/answers.cpp
-        checks/checks.cpp
-        checks/fault_pattern.cpp
-        checks/known.cpp
-        checks/renamed_steps.cpp
-        checks/shapes.cpp
-        checks/step_pattern.cpp
-        checks/limits.cpp
-        compose/addresses.cpp
-        compose/assignments.cpp
-        compose/command.cpp
-        compose/container.cpp
-        compose/databases.cpp
-        compose/dockerfile.cpp
-        compose/document.cpp
-        compose/draft.cpp
-        compose/env_lines.cpp
-        compose/files.cpp
-        compose/images.cpp
-        compose/keys.cpp
-        compose/merge.cpp
-        compose/paths.cpp
-        compose/project.cpp
-        compose/reloaders.cpp
-        compose/saved_values.cpp
-        compose/sheet.cpp
-        compose/text.cpp
-        compose/variables.cpp
-        decide/application.cpp
-        decide/calibration.cpp
-        decide/conclude.cpp
-        decide/cpu_account.cpp
-        decide/decide.cpp
-        decide/decider.cpp
-        decide/fault_ends.cpp
-        decide/groups.cpp
-        decide/jump_check.cpp
-        decide/jumps.cpp
-        decide/listening.cpp
-        decide/real_time.cpp
-        decide/recovery.cpp
-        decide/schedule.cpp
-        decide/snapshot.cpp
-        decide/work.cpp
-        decide/worker_state.cpp
-        effects/effect_choice.cpp
-        effects/effect_counter.cpp
-        effects/effects.cpp
-        effects/increments.cpp
-        effects/last_value.cpp
-        effects/shared_total.cpp
-        effects/shown_order.cpp
-        endings/attempt_records.cpp
-        endings/background.cpp
-        endings/best_effort.cpp
-        endings/blind_spots.cpp
-        endings/bookkeeping.cpp
-        endings/cell_pattern.cpp
-        endings/changes.cpp
-        endings/column_roles.cpp
-        endings/comparison.cpp
-        endings/details.cpp
-        endings/failed_jobs.cpp
-        endings/hashes.cpp
-        endings/job_libraries.cpp
-        endings/matching.cpp
-        endings/measured_durations.cpp
-        endings/parents.cpp
-        endings/questions.cpp
-        endings/random_cells.cpp
-        endings/real_values.cpp
-        endings/reference.cpp
-        endings/repeatable_mails.cpp
-        endings/repeated_calls.cpp
-        endings/row_pattern.cpp
-        endings/rules.cpp
-        endings/serial_orders.cpp
-        endings/stale_keys.cpp
-        endings/text_pattern.cpp
-        endings/values.cpp
-        evidence/evidence_migration.cpp
-        evidence/evidence_reader.cpp
-        evidence/evidence_writer.cpp
-        flows/candidates.cpp
-        flows/flow_tap.cpp
-        flows/http_call.cpp
-        flows/other_operation.cpp
-        flows/sender.cpp
-        flows/survey.cpp
-        history/calls.cpp
-        history/call_ids.cpp
-        history/call_names.cpp
-        history/server_faults.cpp
-        history/course.cpp
-        history/delayed_work.cpp
-        history/ending.cpp
-        history/fault.cpp
-        history/overlap.cpp
-        history/plan.cpp
-        history/record.cpp
-        history/rows.cpp
-        messages/cells.cpp
-        messages/charsets.cpp
-        messages/decoding.cpp
-        messages/job_ids.cpp
-        messages/message_numbers.cpp
-        messages/message_template.cpp
-        messages/message_tracker.cpp
-        messages/mime.cpp
-        messages/request_history.cpp
-        messages/statements.cpp
-        process/access_watch.cpp
-        process/child.cpp
-        process/go_clock.cpp
-        process/keeper.cpp
-        process/last_output.cpp
-        process/memory_file.cpp
-        process/namespace_advice.cpp
-        process/network_fence.cpp
-        process/outside_network.cpp
-        process/peers.cpp
-        process/port_forwarder.cpp
-        process/private_folder.cpp
-        process/process_tree.cpp
-        process/server_socket.cpp
-        process/shared_time.cpp
-        process/shell_command.cpp
-        process/system_call.cpp
-        process/tcp_timeouts.cpp
-        process/thread_watch.cpp
-        process/worker_clock.cpp
-        process/worker_log.cpp
-        sandbox/jail.cpp
-        sandbox/namespaces.cpp
-        sandbox/open_files.cpp
-        sandbox/private_files.cpp
-        sandbox/restore_files.cpp
-        sandbox/sandbox.cpp
-        sandbox/view_mounts.cpp
-        sandbox/view_plan.cpp
-        schedules/schedule_check.cpp
-        schedules/scheduled_runs.cpp
-        schedules/series.cpp
-        secrets/secret_names.cpp
-        secrets/secrets.cpp
-        secrets/text_replacer.cpp
-        servers/bson.cpp
-        servers/call_receiver.cpp
-        servers/database_address.cpp
-        servers/dns.cpp
-        servers/harmless_requests.cpp
-        servers/http_namer.cpp
-        servers/http_stub.cpp
-        servers/mongodb_namer.cpp
-        servers/mysql_namer.cpp
-        servers/namers.cpp
-        servers/postgres_answers.cpp
-        servers/postgres_channels.cpp
-        servers/postgres_deadlock.cpp
-        servers/postgres_proxy.cpp
-        servers/postgres_reader.cpp
-        servers/real_redis.cpp
-        servers/real_redis_snapshot.cpp
-        servers/relay.cpp
-        servers/schema_registry.cpp
-        servers/server_clock.cpp
-        servers/smtp_stub.cpp
-        servers/stub_answers.cpp
-        sources/source_lines.cpp
-        sources/stack_log.cpp
-        stores/binlog.cpp
-        stores/binlog_values.cpp
-        stores/change_log.cpp
-        stores/compared_store.cpp
-        stores/logged_store.cpp
-        stores/mongodb_connection.cpp
-        stores/mongodb_sessions.cpp
-        stores/mongodb_store.cpp
-        stores/mongodb_streams.cpp
-        stores/mysql_connection.cpp
-        stores/mysql_log.cpp
-        stores/mysql_mirror.cpp
-        stores/mysql_store.cpp
-        stores/mysql_table.cpp
-        stores/postgres_connection.cpp
-        stores/postgres_database.cpp
-        stores/postgres_log.cpp
-        stores/postgres_notifications.cpp
-        stores/postgres_server.cpp
-        stores/postgres_store.cpp
-        stores/postgres_triggers.cpp
-        stores/programs.cpp
-        stores/row_pairs.cpp
-        stores/sql_connection.cpp
-        stores/sqlite_store.cpp
-        stores/store_address.cpp
-        stores/store_clock.cpp
-        stores/trust_files.cpp
-        topology/application.cpp
-        topology/built_in.cpp
-        topology/case.cpp
-        topology/case_migration.cpp
-        topology/env_file.cpp
-        topology/fault_choice.cpp
-        topology/file_version.cpp
-        topology/given_secrets.cpp
-        topology/hosts.cpp
-        topology/option_table.cpp
-        topology/option_values.cpp
-        topology/options.cpp
-        topology/setup.cpp
-        topology/shard.cpp
-        topology/topology.cpp
-        topology/worker_file.cpp
+        plan/backlog_plan.cpp
+        plan/baseline.cpp
+        plan/effect_plan.cpp
+        plan/job_plans.cpp
+        plan/limit_plans.cpp
+        plan/plans.cpp
+        plan/shards.cpp
+        plan/trial_order.cpp
+        setup/application.cpp
+        setup/built_in.cpp
+        setup/case.cpp
+        setup/case_migration.cpp
+        setup/env_file.cpp
+        setup/fault_choice.cpp
+        setup/file_version.cpp
+        setup/given_secrets.cpp
+        setup/hosts.cpp
+        setup/option_table.cpp
+        setup/option_values.cpp
+        setup/options.cpp
+        setup/setup.cpp
+        setup/shard.cpp
+        setup/topology.cpp
+        setup/worker_file.cpp
+        setup/accept/accept_line.cpp
+        setup/accept/accept_migration.cpp
+        setup/accept/accept_upgrade.cpp
+        setup/accept/accepted_endings.cpp
+        setup/accept/accepted_findings.cpp
+        setup/accept/accepted_windows.cpp
+        setup/accept/answers.cpp
+        setup/accept/fault_pattern.cpp
+        setup/accept/known.cpp
+        setup/accept/renamed_steps.cpp
+        setup/accept/step_pattern.cpp
+        setup/compose/addresses.cpp
+        setup/compose/assignments.cpp
+        setup/compose/command.cpp
+        setup/compose/container.cpp
+        setup/compose/databases.cpp
+        setup/compose/dockerfile.cpp
+        setup/compose/document.cpp
+        setup/compose/draft.cpp
+        setup/compose/env_lines.cpp
+        setup/compose/files.cpp
+        setup/compose/images.cpp
+        setup/compose/keys.cpp
+        setup/compose/merge.cpp
+        setup/compose/paths.cpp
+        setup/compose/project.cpp
+        setup/compose/reloaders.cpp
+        setup/compose/saved_values.cpp
+        setup/compose/sheet.cpp
+        setup/compose/text.cpp
+        setup/compose/variables.cpp
         trial/caller.cpp
-        trial/child_watch.cpp
-        trial/commit_watch.cpp
         trial/fault_controls.cpp
-        trial/gate.cpp
-        trial/heartbeats.cpp
         trial/idle_break.cpp
         trial/injector.cpp
         trial/job_backlog.cpp
         trial/kill_states.cpp
-        trial/ledger.cpp
-        trial/limit_watch.cpp
         trial/observer.cpp
-        trial/page_recorder.cpp
-        trial/private_network.cpp
         trial/publish_command.cpp
-        trial/publish_pattern.cpp
         trial/publisher.cpp
-        trial/query_results.cpp
         trial/recovery_breaks.cpp
         trial/requests.cpp
-        trial/requeue_loop.cpp
         trial/rollout.cpp
-        trial/routine_rounds.cpp
-        trial/server_set.cpp
-        trial/shared_publisher.cpp
         trial/silent_sockets.cpp
-        trial/stale_maps.cpp
-        trial/stalls.cpp
-        trial/start_log.cpp
         trial/steps.cpp
         trial/supervisor.cpp
-        trial/symptom_watch.cpp
         trial/time_flow.cpp
         trial/timekeeper.cpp
-        trial/timeline.cpp
         trial/trial.cpp
-        trial/trial_state.cpp
-        trial/worker_pool.cpp
-        trial/worker_writes.cpp
         trial/write_recorder.cpp
         trial/write_trap.cpp
-        verdict/assessment.cpp
-        verdict/usual_amounts.cpp
-        verdict/other_writes.cpp
+        trial/decide/application.cpp
+        trial/decide/calibration.cpp
+        trial/decide/conclude.cpp
+        trial/decide/cpu_account.cpp
+        trial/decide/decide.cpp
+        trial/decide/decider.cpp
+        trial/decide/fault_ends.cpp
+        trial/decide/groups.cpp
+        trial/decide/jump_check.cpp
+        trial/decide/jumps.cpp
+        trial/decide/listening.cpp
+        trial/decide/real_time.cpp
+        trial/decide/recovery.cpp
+        trial/decide/schedule.cpp
+        trial/decide/snapshot.cpp
+        trial/decide/work.cpp
+        trial/decide/worker_state.cpp
+        trial/effects/effect_choice.cpp
+        trial/effects/effect_counter.cpp
+        trial/effects/effects.cpp
+        trial/effects/increments.cpp
+        trial/effects/last_value.cpp
+        trial/effects/shared_total.cpp
+        trial/effects/shown_order.cpp
+        trial/flows/candidates.cpp
+        trial/flows/flow_tap.cpp
+        trial/flows/http_call.cpp
+        trial/flows/other_operation.cpp
+        trial/flows/sender.cpp
+        trial/flows/survey.cpp
+        trial/state/gate.cpp
+        trial/state/ledger.cpp
+        trial/state/page_recorder.cpp
+        trial/state/private_network.cpp
+        trial/state/publish_pattern.cpp
+        trial/state/query_results.cpp
+        trial/state/server_set.cpp
+        trial/state/shared_publisher.cpp
+        trial/state/start_log.cpp
+        trial/state/timeline.cpp
+        trial/state/trial_state.cpp
+        trial/state/worker_pool.cpp
+        trial/state/worker_writes.cpp
+        trial/watches/child_watch.cpp
+        trial/watches/commit_watch.cpp
+        trial/watches/heartbeats.cpp
+        trial/watches/limit_watch.cpp
+        trial/watches/requeue_loop.cpp
+        trial/watches/routine_rounds.cpp
+        trial/watches/stale_maps.cpp
+        trial/watches/stalls.cpp
+        trial/watches/symptom_watch.cpp
         verdict/amounts.cpp
+        verdict/assessment.cpp
+        verdict/checks.cpp
         verdict/controls.cpp
         verdict/evidence.cpp
         verdict/fault_parts.cpp
         verdict/given_up.cpp
         verdict/later_timers.cpp
+        verdict/limits.cpp
+        verdict/other_writes.cpp
         verdict/probes.cpp
         verdict/references.cpp
         verdict/refused_retry.cpp
+        verdict/usual_amounts.cpp
         verdict/verdicts.cpp
-        writes/file_writes.cpp
-        writes/redis_values.cpp
-        writes/redis_writes.cpp
-        writes/server_writes.cpp
+        verdict/endings/attempt_records.cpp
+        verdict/endings/background.cpp
+        verdict/endings/best_effort.cpp
+        verdict/endings/blind_spots.cpp
+        verdict/endings/bookkeeping.cpp
+        verdict/endings/cell_pattern.cpp
+        verdict/endings/column_roles.cpp
+        verdict/endings/comparison.cpp
+        verdict/endings/details.cpp
+        verdict/endings/failed_jobs.cpp
+        verdict/endings/measured_durations.cpp
+        verdict/endings/random_cells.cpp
+        verdict/endings/real_values.cpp
+        verdict/endings/reference.cpp
+        verdict/endings/repeatable_mails.cpp
+        verdict/endings/row_pattern.cpp
+        verdict/endings/serial_orders.cpp
+        verdict/endings/stale_keys.cpp
+        verdict/endings/text_pattern.cpp
+        verdict/schedules/schedule_check.cpp
+        verdict/schedules/scheduled_runs.cpp
+        verdict/schedules/series.cpp
+        world/process/access_watch.cpp
+        world/process/child.cpp
+        world/process/go_clock.cpp
+        world/process/keeper.cpp
+        world/process/last_output.cpp
+        world/process/memory_file.cpp
+        world/process/message_numbers.cpp
+        world/process/namespace_advice.cpp
+        world/process/network_fence.cpp
+        world/process/outside_network.cpp
+        world/process/peers.cpp
+        world/process/port_forwarder.cpp
+        world/process/private_folder.cpp
+        world/process/process_tree.cpp
+        world/process/server_socket.cpp
+        world/process/shared_time.cpp
+        world/process/shell_command.cpp
+        world/process/system_call.cpp
+        world/process/tcp_timeouts.cpp
+        world/process/thread_watch.cpp
+        world/process/worker_clock.cpp
+        world/sandbox/jail.cpp
+        world/sandbox/namespaces.cpp
+        world/sandbox/open_files.cpp
+        world/sandbox/private_files.cpp
+        world/sandbox/restore_files.cpp
+        world/sandbox/sandbox.cpp
+        world/sandbox/view_mounts.cpp
+        world/sandbox/view_plan.cpp
+        world/servers/bson.cpp
+        world/servers/call_receiver.cpp
+        world/servers/charsets.cpp
+        world/servers/database_address.cpp
+        world/servers/dns.cpp
+        world/servers/harmless_requests.cpp
+        world/servers/http_namer.cpp
+        world/servers/http_stub.cpp
+        world/servers/mongodb_namer.cpp
+        world/servers/mysql_namer.cpp
+        world/servers/namers.cpp
+        world/servers/postgres_answers.cpp
+        world/servers/postgres_channels.cpp
+        world/servers/postgres_deadlock.cpp
+        world/servers/postgres_proxy.cpp
+        world/servers/postgres_reader.cpp
+        world/servers/real_redis.cpp
+        world/servers/real_redis_snapshot.cpp
+        world/servers/relay.cpp
+        world/servers/schema_registry.cpp
+        world/servers/server_clock.cpp
+        world/servers/smtp_stub.cpp
+        world/servers/stub_answers.cpp
+        world/sources/source_lines.cpp
+        world/sources/stack_log.cpp
+        world/stores/change_log.cpp
+        world/stores/compared_store.cpp
+        world/stores/logged_store.cpp
+        world/stores/mongodb_connection.cpp
+        world/stores/mongodb_sessions.cpp
+        world/stores/mongodb_store.cpp
+        world/stores/mongodb_streams.cpp
+        world/stores/postgres_connection.cpp
+        world/stores/postgres_database.cpp
+        world/stores/postgres_log.cpp
+        world/stores/postgres_notifications.cpp
+        world/stores/postgres_server.cpp
+        world/stores/postgres_store.cpp
+        world/stores/postgres_triggers.cpp
+        world/stores/programs.cpp
+        world/stores/row_pairs.cpp
+        world/stores/sql_connection.cpp
+        world/stores/sqlite_store.cpp
+        world/stores/store_address.cpp
+        world/stores/store_clock.cpp
+        world/stores/trust_files.cpp
+        world/stores/mysql/binlog.cpp
+        world/stores/mysql/binlog_values.cpp
+        world/stores/mysql/mysql_connection.cpp
+        world/stores/mysql/mysql_log.cpp
+        world/stores/mysql/mysql_mirror.cpp
+        world/stores/mysql/mysql_store.cpp
+        world/stores/mysql/mysql_table.cpp
+        world/writes/file_writes.cpp
+        world/writes/redis_values.cpp
+        world/writes/redis_writes.cpp
+        world/writes/server_writes.cpp
     USES bridge json redis http kafka_wire sqs_wire rabbitmq_wire
         Boost::headers fmt::fmt nlohmann_json::nlohmann_json Threads::Threads ZLIB::ZLIB yaml::yaml)
 
@@ -382,14 +384,14 @@ function(embed_preloaded name source)
     embed_bytes(${name} $<TARGET_FILE:redeliver_${name}> redeliver_${name})
 endfunction()
 
-embed_preloaded(server_clock_library servers/server_clock_preloaded.cpp)
+embed_preloaded(server_clock_library world/servers/server_clock_preloaded.cpp)
 # Before glibc 2.34, dlsym is in a library that not every program loads.
-embed_preloaded(worker_clock_library process/worker_clock_preloaded.cpp
+embed_preloaded(worker_clock_library world/process/preloaded/worker_clock_preloaded.cpp
                 -Wl,--no-as-needed -l:libdl.so.2)
 target_sources(redeliver_worker_clock_library PRIVATE
-    process/worker_files_preloaded.cpp process/worker_slots_preloaded.cpp
-    process/worker_timers_preloaded.cpp)
+    world/process/preloaded/worker_files_preloaded.cpp world/process/preloaded/worker_slots_preloaded.cpp
+    world/process/preloaded/worker_timers_preloaded.cpp)
 
-embed_preloaded(stack_hook_library sources/stack_hook_preloaded.cpp -Wl,--no-as-needed -l:libdl.so.2)
-set(stack_hook_script ${CMAKE_CURRENT_SOURCE_DIR}/sources/stack_hook.mjs)
+embed_preloaded(stack_hook_library world/sources/stack_hook_preloaded.cpp -Wl,--no-as-needed -l:libdl.so.2)
+set(stack_hook_script ${CMAKE_CURRENT_SOURCE_DIR}/world/sources/stack_hook.mjs)
 embed_bytes(stack_hook_script ${stack_hook_script} ${stack_hook_script})

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <regex>
 #include <sstream>
 
@@ -71,11 +72,45 @@ TEST(Layering, TheTesterUsesOnlyTheJsonOfScenarios) {
                 IsEmpty());
 }
 
+TEST(Layering, TheTestersRoomsUseOnlyThoseBeforeThem) {
+    const std::vector<std::string> rooms = {"evidence", "world",   "setup",    "trial",
+                                            "plan",     "verdict", "findings", "campaign"};
+    std::string later;
+    for (const std::string& room : rooms | std::views::reverse) {
+        const std::string upward = "#include \"tester/(none" + later + ")/";
+        EXPECT_THAT(lines_with(tester_files({"tester/" + room}), upward.c_str()), IsEmpty());
+        later += "|" + room;
+    }
+    for (const auto& entry : std::filesystem::directory_iterator(source_root() / "tester"))
+        EXPECT_TRUE(!entry.is_directory() ||
+                    std::ranges::contains(rooms, entry.path().filename().string()))
+            << entry.path();
+}
+
+TEST(Layering, FoldersOfTheTesterAndTheCommandLineAreSmallAndInTheirReadme) {
+    for (const std::string top : {"tester", "cli"}) {
+        const std::string readme = read_files(source_root(), {top}, {"README.md"}).at(0).text;
+        std::map<std::filesystem::path, int> counts;
+        for (const SourceFile& file : tester_files({top}))
+            ++counts[std::filesystem::path(file.path).parent_path()];
+        for (const auto& [folder, count] : counts) {
+            EXPECT_LE(count, 50) << folder;
+            EXPECT_THAT(readme, testing::HasSubstr(folder.filename().string() + "/`"));
+        }
+    }
+}
+
 // Another server must be able to run in the same trials.
 TEST(Layering, TrialsOfRealWorkersKnowNoBroker) {
-    EXPECT_THAT(lines_with(tester_files({"tester/trial", "tester/decide", "tester/checks"}),
-                           "[Rr]edis|[Kk]afka|[Rr]abbit|sqs|SQS|dynamic_cast"),
-                IsEmpty());
+    auto files = tester_files({"tester/trial", "tester/setup/accept"});
+    // An effect is counted in a particular store.
+    std::erase_if(files, [](const SourceFile& file) {
+        return file.path.starts_with("tester/trial/effects/");
+    });
+    files.append_range(tester_files({"tester/verdict"}) | std::views::filter([](const auto& file) {
+                           return file.path.starts_with("tester/verdict/checks.");
+                       }));
+    EXPECT_THAT(lines_with(files, "[Rr]edis|[Kk]afka|[Rr]abbit|sqs|SQS|dynamic_cast"), IsEmpty());
 }
 
 TEST(Layering, TheTrialLoopIsSmallAndAsksNoServerForItsStyle) {
@@ -90,24 +125,22 @@ TEST(Layering, TheTrialLoopIsSmallAndAsksNoServerForItsStyle) {
 }
 
 TEST(Layering, DecideDoesNoIoAndReadsNoClock) {
-    EXPECT_THAT(lines_with(tester_files({"tester/decide"}),
+    EXPECT_THAT(lines_with(tester_files({"tester/trial/decide"}),
                            R"(#include <(sys/|unistd|thread|fstream|iostream|filesystem|cstdio))"
-                           R"(|tester/(trial|servers|process/(?!activity))|\bnow\(\))"),
+                           R"(|tester/(trial/(?!decide/)|world/(?!process/activity))|\bnow\(\))"),
                 IsEmpty());
 }
 
-TEST(Layering, TheVerdictDoesNoIoTakesNoLockAndReadsNoClock) {
+TEST(Layering, PlansVerdictsAndFindingsDoNoIoTakeNoLockAndReadNoClock) {
     EXPECT_THAT(
-        lines_with(tester_files(
-                       {"tester/verdict", "tester/endings", "tester/findings", "tester/schedules"}),
+        lines_with(tester_files({"tester/plan", "tester/verdict", "tester/findings"}),
                    R"(#include <(sys/|unistd|thread|mutex|random|fstream|iostream|filesystem))"
-                   R"(|tester/(campaign|trial|servers|stores|process)/|now\(\))"),
+                   R"(|tester/(trial/|world/(?!sources/source_lines))|now\(\))"),
         IsEmpty());
 }
 
 TEST(Layering, EveryDurationOfATrialHasAName) {
-    EXPECT_THAT(lines_with(tester_files({"tester/trial", "tester/decide", "tester/effects",
-                                         "tester/campaign"}),
+    EXPECT_THAT(lines_with(tester_files({"tester/trial", "tester/plan", "tester/campaign"}),
                            R"(\b[0-9][0-9']*(us|ms|s|min|h)\b|(seconds|minutes|hours)[{(][1-9])"),
                 IsEmpty());
 }

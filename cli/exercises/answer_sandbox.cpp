@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "sim/ascii.h"
-#include "tester/sandbox/view_plan.h"
+#include "tester/world/sandbox/view_plan.h"
 
 namespace redeliver::cli::exercises {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "cli/exercises/exercise.h"
-#include "tester/sandbox/jail.h"
+#include "tester/world/sandbox/jail.h"
 
 namespace redeliver::cli::exercises {
 

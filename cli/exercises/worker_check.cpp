@@ -17,8 +17,8 @@
 #include "scenarios/format/reader.h"
 #include "scenarios/json/parse.h"
 #include "tester/campaign/coverage/no_injection_point.h"
-#include "tester/process/not_testable.h"
-#include "tester/process/private_folder.h"
+#include "tester/world/process/not_testable.h"
+#include "tester/world/process/private_folder.h"
 
 namespace redeliver::cli::exercises {
 

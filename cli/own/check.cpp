@@ -11,7 +11,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "cli/files.h"
+#include "cli/io/files.h"
 #include "cli/own/apart.h"
 #include "cli/own/death.h"
 #include "cli/own/watchdog.h"

@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "cli/files.h"
+#include "cli/io/files.h"
 #include "cli/own/watchdog.h"
 #include "explore/shrink/moves.h"
 #include "explore/trial/trial.h"

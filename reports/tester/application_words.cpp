@@ -11,11 +11,11 @@
 #include "reports/tester/row_words.h"
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
-#include "tester/endings/best_effort.h"
-#include "tester/endings/job_libraries.h"
-#include "tester/endings/rules.h"
-#include "tester/schedules/series.h"
-#include "tester/topology/setup.h"
+#include "tester/evidence/excuses/best_effort_answers.h"
+#include "tester/evidence/excuses/rules.h"
+#include "tester/evidence/values/job_libraries.h"
+#include "tester/setup/setup.h"
+#include "tester/verdict/schedules/series.h"
 
 namespace redeliver::reports {
 namespace {

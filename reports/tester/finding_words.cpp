@@ -13,8 +13,9 @@
 #include "reports/tester/window_words.h"
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
-#include "tester/history/held_request.h"
-#include "tester/topology/setup.h"
+#include "tester/evidence/held_request.h"
+#include "tester/setup/setup.h"
+#include "tester/verdict/checks.h"
 
 namespace redeliver::reports {
 namespace {

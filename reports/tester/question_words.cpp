@@ -6,7 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "reports/text/words.h"
-#include "tester/endings/questions.h"
+#include "tester/evidence/excuses/questions.h"
 
 namespace redeliver::reports {
 

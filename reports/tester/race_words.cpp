@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "reports/tester/application_words.h"
-#include "tester/history/overlap.h"
+#include "tester/evidence/overlap.h"
 
 namespace redeliver::reports {
 namespace {

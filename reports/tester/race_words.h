@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "model/table.h"
+#include "tester/evidence/record.h"
 #include "tester/findings/step_labels.h"
-#include "tester/history/record.h"
 
 /// The texts that reports print about two overlapping requests: redeliver holds (pauses) one of
 /// them while the other runs. The lines and tables are empty for any other trial.

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "tester/history/ending.h"
+#include "tester/evidence/ending.h"
 
 /// The texts for single rows of an application's data.
 namespace redeliver::reports {

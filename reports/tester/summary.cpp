@@ -19,7 +19,7 @@
 #include "reports/text/paragraph.h"
 #include "reports/text/words.h"
 #include "scenarios/json/printable.h"
-#include "tester/topology/setup.h"
+#include "tester/setup/setup.h"
 
 namespace redeliver::reports {
 namespace {

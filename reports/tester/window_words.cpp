@@ -36,7 +36,10 @@ std::string places_text(const Damage& damage, Promise kind) {
     std::vector<std::string> parts;
     bool has_write = false;
     for (const std::string& place : places | std::views::take(most_places)) {
-        const bool is_whole = tester::holds_calls(place) || place.starts_with("the ");
+        // A list or a topic is not lost as a whole.
+        const bool is_container = place.ends_with('\'') && !place.starts_with("the calls ");
+        const bool is_whole =
+            tester::holds_calls(place) || (place.starts_with("the ") && !is_container);
         if (place == "mail" || tester::detail_of(place))
             parts.push_back("the " + place);
         else if (tester::holds_messages(place))

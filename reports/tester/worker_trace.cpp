@@ -16,8 +16,9 @@
 #include "reports/trace/table_changes.h"
 #include "scenarios/build_info.h"
 #include "scenarios/json/printable.h"
-#include "tester/history/overlap.h"
-#include "tester/topology/setup.h"
+#include "tester/evidence/overlap.h"
+#include "tester/setup/setup.h"
+#include "tester/verdict/checks.h"
 
 namespace redeliver::reports {
 namespace {
@@ -102,10 +103,20 @@ std::string told(const Event& event, const std::string& key) {
         return fmt::format("{} claims {}{} (delivery {}).", event.who, key,
                            event.from.empty() ? "" : " from " + event.from, event.deliveries);
     case Kind::acknowledged: return fmt::format("{} acknowledges {}.", event.who, key);
-    case Kind::asked: return fmt::format("{} sends {} for {}.", event.who, event.what, key);
+    case Kind::asked: {
+        // Such a reply is how a marker or a lock makes a worker skip its work.
+        const bool is_refused = event.reply == "(nil)" || event.reply == "(integer) 0";
+        return fmt::format("{} sends {} for {}{}.", event.who, event.what, key,
+                           is_refused ? ", and gets " + event.reply : "");
+    }
     case Kind::took_effect: return fmt::format("{} {}.", key, event.what);
     default: return fmt::format("{}{}{}.", event.who, event.who.empty() ? "" : " ", event.what);
     }
+}
+
+/// A place that lacks the effect of a message, which may have taken effect elsewhere.
+std::string missing_place(const Record& record, std::uint32_t message) {
+    return place_of({.promise = Promise::none_lost, .message = message}, record);
 }
 
 bool is_request_command(const Event& event) {
@@ -434,6 +445,9 @@ TracePromise broken_promise(const tester::Finding& finding, const FindingReport&
                                            ? "So " + with_real_values(*event, record)
                                            : finding.labels.of(*event),
                                        record);
+        if (const std::string place = missing_place(record, event->message);
+            event->kind == Event::Kind::took_effect && !place.empty())
+            labelled.what += ", but never in " + place;
         promise.why.push_back({.step = steps.number_of(*event),
                                .at_us = event->at.count(),
                                .text = record.application
@@ -482,8 +496,9 @@ std::vector<TraceRun> runs_of(const Record& record, const std::vector<std::strin
                 (event.kind == Event::Kind::delivered || event.kind == Event::Kind::claimed))
                 ++run.counts["deliveries"];
         run.status = std::ranges::count(record.left, i) > 0 ? "pending"
-                     : run.counts["effects"] > 0            ? "done"
-                                                            : "without an effect";
+                     : run.counts["effects"] == 0           ? "without an effect"
+                     : missing_place(record, i).empty()     ? "done"
+                                                            : "done only in part";
         if (record.application && !record.application->differences.empty()) {
             run.counts.erase("effects");
             run.status = "differs from the baseline";

@@ -10,6 +10,7 @@
 #include "tester/campaign/run_attempt.h"
 #include "tester/campaign/run_pace.h"
 #include "tester/campaign/state/internal_error.h"
+#include "tester/verdict/checks.h"
 
 namespace redeliver::tester {
 

@@ -9,7 +9,7 @@
 #include "tester/campaign/confirming/confirmed_findings.h"
 #include "tester/campaign/result/stored_run.h"
 #include "tester/campaign/run_context.h"
-#include "tester/topology/fault_choice.h"
+#include "tester/setup/fault_choice.h"
 
 namespace redeliver::tester {
 

@@ -5,8 +5,9 @@
 
 #include <fmt/format.h>
 
-#include "tester/campaign/planning/baseline.h"
-#include "tester/checks/step_pattern.h"
+#include "tester/plan/baseline.h"
+#include "tester/setup/accept/step_pattern.h"
+#include "tester/verdict/checks.h"
 
 namespace redeliver::tester {
 namespace {

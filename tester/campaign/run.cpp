@@ -11,7 +11,8 @@
 #include "tester/campaign/operation_runs.h"
 #include "tester/campaign/run_attempt.h"
 #include "tester/campaign/state/internal_error.h"
-#include "tester/topology/built_in.h"
+#include "tester/setup/built_in.h"
+#include "tester/verdict/checks.h"
 
 namespace redeliver::tester {
 namespace {

@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
-#include "tester/campaign/planning/time_estimate.h"
 #include "tester/campaign/result/run_result.h"
-#include "tester/topology/topology.h"
+#include "tester/campaign/time_estimate.h"
+#include "tester/setup/topology.h"
 
 /// The one entry to the tester.
 namespace redeliver::tester {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <thread>
-#include "tester/topology/fault_choice.h"
+#include "tester/setup/fault_choice.h"
 
 namespace redeliver::tester {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "tester/campaign/planning/plans.h"
+#include "tester/plan/plans.h"
 #include "tester/verdict/evidence.h"
 
 namespace redeliver::tester {

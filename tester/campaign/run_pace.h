@@ -1,9 +1,9 @@
 #pragma once
 
-#include "tester/campaign/planning/time_estimate.h"
-#include "tester/campaign/planning/trial_order.h"
 #include "tester/campaign/running/process_runner.h"
-#include "tester/topology/options.h"
+#include "tester/campaign/time_estimate.h"
+#include "tester/plan/trial_order.h"
+#include "tester/setup/options.h"
 
 /// What the estimate of a run takes from its baselines and its options.
 namespace redeliver::tester {

@@ -10,10 +10,10 @@
 #include <fmt/format.h>
 
 #include "scenarios/json/printable.h"
-#include "tester/checks/shapes.h"
 #include "tester/durations.h"
+#include "tester/evidence/messages/request_history.h"
+#include "tester/evidence/shapes.h"
 #include "tester/findings/executed_steps.h"
-#include "tester/messages/request_history.h"
 
 namespace redeliver::tester {
 namespace {

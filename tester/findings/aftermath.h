@@ -3,10 +3,11 @@
 #include <string>
 #include <vector>
 
-#include "tester/checks/checks.h"
+#include "tester/evidence/promise.h"
 #include "tester/findings/step_labels.h"
 
-/// What the steps of one trial prove about the time after its fault.
+/// What the steps of one trial prove about the time after its fault. Add only facts here. A repair
+/// belongs in the manual's section for its shape.
 namespace redeliver::tester {
 
 struct Violation {

@@ -9,10 +9,10 @@
 #include <fmt/ranges.h>
 
 #include "sim/words.h"
+#include "tester/evidence/messages/placeholders.h"
+#include "tester/evidence/messages/request_history.h"
 #include "tester/findings/executed_steps.h"
 #include "tester/findings/step_labels.h"
-#include "tester/messages/placeholders.h"
-#include "tester/messages/request_history.h"
 
 namespace redeliver::tester {
 namespace {

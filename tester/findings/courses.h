@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tester/history/course.h"
+#include "tester/evidence/course.h"
 
 /// Reads the effects of a service from the steps of a trial.
 namespace redeliver::tester {

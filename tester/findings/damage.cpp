@@ -3,8 +3,9 @@
 #include <algorithm>
 #include <ranges>
 
-#include "tester/checks/shapes.h"
-#include "tester/messages/request_history.h"
+#include "tester/evidence/messages/request_history.h"
+#include "tester/evidence/shapes.h"
+#include "tester/verdict/checks.h"
 
 namespace redeliver::tester {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "tester/checks/checks.h"
+#include "tester/evidence/promise.h"
 
 namespace redeliver::tester {
 

@@ -5,8 +5,8 @@
 #include <ranges>
 #include <span>
 
-#include "tester/endings/questions.h"
-#include "tester/endings/rules.h"
+#include "tester/evidence/excuses/questions.h"
+#include "tester/evidence/excuses/rules.h"
 
 namespace redeliver::tester {
 namespace {

@@ -5,10 +5,10 @@
 
 #include <fmt/format.h>
 
+#include "tester/evidence/held_request.h"
 #include "tester/findings/courses.h"
 #include "tester/findings/executed_steps.h"
 #include "tester/findings/step_labels.h"
-#include "tester/history/held_request.h"
 
 namespace redeliver::tester {
 namespace {

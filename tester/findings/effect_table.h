@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "tester/history/course.h"
-#include "tester/sources/source_lines.h"
+#include "tester/evidence/course.h"
+#include "tester/world/sources/source_lines.h"
 
 namespace redeliver::tester {
 

@@ -8,9 +8,9 @@
 #include <fmt/ranges.h>
 
 #include "sim/ascii.h"
+#include "tester/evidence/messages/request_history.h"
+#include "tester/evidence/messages/statements.h"
 #include "tester/findings/executed_steps.h"
-#include "tester/messages/request_history.h"
-#include "tester/messages/statements.h"
 
 namespace redeliver::tester {
 

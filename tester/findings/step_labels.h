@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tester/history/record.h"
+#include "tester/evidence/record.h"
 
 namespace redeliver::tester {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "tester/checks/checks.h"
-#include "tester/checks/limits.h"
+#include "tester/evidence/promise.h"
+#include "tester/verdict/limits.h"
 
 namespace redeliver::tester {
 

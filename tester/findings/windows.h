@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "tester/checks/shapes.h"
+#include "tester/evidence/shapes.h"
 #include "tester/findings/tried.h"
 
 /// Finds the stretches of a course in which a fault does harm.

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/ensure.h"
-#include "tester/flows/http_call.h"
+#include "tester/trial/flows/http_call.h"
 #include "tester/trial/write_recorder.h"
 
 namespace redeliver::tester {

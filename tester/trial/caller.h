@@ -3,10 +3,10 @@
 #include <map>
 #include <optional>
 
-#include "tester/history/calls.h"
-#include "tester/trial/ledger.h"
-#include "tester/trial/timeline.h"
-#include "tester/trial/trial_state.h"
+#include "tester/evidence/calls.h"
+#include "tester/trial/state/ledger.h"
+#include "tester/trial/state/timeline.h"
+#include "tester/trial/state/trial_state.h"
 
 namespace redeliver::tester {
 

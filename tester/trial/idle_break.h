@@ -4,9 +4,9 @@
 #include <set>
 #include <vector>
 
-#include "tester/trial/child_watch.h"
 #include "tester/trial/silent_sockets.h"
 #include "tester/trial/supervisor.h"
+#include "tester/trial/watches/child_watch.h"
 
 namespace redeliver::tester {
 

@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 
 #include "sim/ensure.h"
-#include "tester/history/held_request.h"
+#include "tester/evidence/held_request.h"
 #include "tester/trial/fault_controls.h"
-#include "tester/trial/stalls.h"
+#include "tester/trial/watches/stalls.h"
 
 namespace redeliver::tester {
 

@@ -7,16 +7,16 @@
 #include <string>
 #include <string_view>
 
-#include "tester/trial/child_watch.h"
 #include "tester/trial/idle_break.h"
 #include "tester/trial/job_backlog.h"
-#include "tester/trial/limit_watch.h"
 #include "tester/trial/publisher.h"
 #include "tester/trial/recovery_breaks.h"
 #include "tester/trial/requests.h"
 #include "tester/trial/rollout.h"
 #include "tester/trial/silent_sockets.h"
 #include "tester/trial/supervisor.h"
+#include "tester/trial/watches/child_watch.h"
+#include "tester/trial/watches/limit_watch.h"
 
 namespace redeliver::tester {
 

@@ -1,7 +1,7 @@
 #include "tester/trial/job_backlog.h"
 
 #include <algorithm>
-#include "tester/writes/server_writes.h"
+#include "tester/world/writes/server_writes.h"
 
 namespace redeliver::tester {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "tester/sandbox/open_files.h"
-#include "tester/servers/relay.h"
+#include "tester/world/sandbox/open_files.h"
+#include "tester/world/servers/relay.h"
 
 namespace redeliver::tester {
 

@@ -4,13 +4,20 @@
 #include <map>
 #include <set>
 
-#include "tester/trial/trial_context.h"
+#include "tester/trial/state/trial_context.h"
 
 namespace redeliver::tester {
 
 /// Numbers what a worker would leave behind if it were killed now. The number changes with every
 /// committed write, fetch, call, reply, file and sleep of that worker, and whenever another worker
 /// could have noticed that it is still alive. It is 0 if redeliver cannot see all of those.
+///
+/// Two kills with the same number are equivalent. The later one runs and covers the earlier one,
+/// unless it shows a new violation. No kill is covered while the worker has a file open for
+/// writing, or with --effects-output, --faults 2 or --random.
+///
+/// A new way in which a worker can affect anything must change the number. Aim a wrong program at
+/// it in tests/workers/test_shared_work.py.
 class KillStates {
 public:
     KillStates(const TrialContext& context, const TrialPlan& plan);

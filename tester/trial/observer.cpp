@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "tester/endings/questions.h"
+#include "tester/evidence/excuses/questions.h"
 
 namespace redeliver::tester {
 namespace {

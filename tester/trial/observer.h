@@ -7,9 +7,9 @@
 #include <string>
 #include <utility>
 
-#include "tester/decide/decide.h"
-#include "tester/trial/commit_watch.h"
+#include "tester/trial/decide/decide.h"
 #include "tester/trial/timekeeper.h"
+#include "tester/trial/watches/commit_watch.h"
 
 namespace redeliver::tester {
 

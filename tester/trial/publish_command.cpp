@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "tester/process/not_testable.h"
+#include "tester/world/process/not_testable.h"
 
 namespace redeliver::tester {
 namespace {

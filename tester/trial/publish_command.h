@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "tester/trial/ledger.h"
-#include "tester/trial/shared_publisher.h"
+#include "tester/trial/state/ledger.h"
+#include "tester/trial/state/shared_publisher.h"
 
 namespace redeliver::tester {
 

@@ -4,8 +4,8 @@
 #include <set>
 #include <string>
 
-#include "tester/trial/timeline.h"
-#include "tester/trial/trial_state.h"
+#include "tester/trial/state/timeline.h"
+#include "tester/trial/state/trial_state.h"
 
 namespace redeliver::tester {
 

@@ -1,5 +1,5 @@
 #include "tester/trial/requests.h"
-#include "tester/trial/worker_writes.h"
+#include "tester/trial/state/worker_writes.h"
 
 #include <algorithm>
 #include <utility>

@@ -8,9 +8,9 @@
 #include <tuple>
 #include <vector>
 
-#include "tester/messages/job_ids.h"
-#include "tester/trial/ledger.h"
-#include "tester/trial/requeue_loop.h"
+#include "tester/evidence/messages/job_ids.h"
+#include "tester/trial/state/ledger.h"
+#include "tester/trial/watches/requeue_loop.h"
 
 namespace redeliver::tester {
 

@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "tester/trial/publisher.h"
+#include "tester/trial/state/timeline.h"
+#include "tester/trial/state/trial_state.h"
 #include "tester/trial/supervisor.h"
-#include "tester/trial/timeline.h"
-#include "tester/trial/trial_state.h"
 
 namespace redeliver::tester {
 

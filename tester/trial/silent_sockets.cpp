@@ -7,8 +7,8 @@
 #include <cerrno>
 #include <utility>
 
-#include "tester/process/server_socket.h"
-#include "tester/trial/stalls.h"
+#include "tester/trial/watches/stalls.h"
+#include "tester/world/process/server_socket.h"
 
 namespace redeliver::tester {
 

@@ -3,9 +3,9 @@
 #include <optional>
 #include <vector>
 
-#include "tester/process/tcp_timeouts.h"
-#include "tester/trial/timeline.h"
-#include "tester/trial/trial_state.h"
+#include "tester/trial/state/timeline.h"
+#include "tester/trial/state/trial_state.h"
+#include "tester/world/process/tcp_timeouts.h"
 
 namespace redeliver::tester {
 

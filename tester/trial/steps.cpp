@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "tester/trial/stalls.h"
+#include "tester/trial/watches/stalls.h"
 #include "tester/trial/write_trap.h"
 
 namespace redeliver::tester {

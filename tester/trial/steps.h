@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "tester/trial/commit_watch.h"
 #include "tester/trial/requests.h"
-#include "tester/trial/routine_rounds.h"
+#include "tester/trial/watches/commit_watch.h"
+#include "tester/trial/watches/routine_rounds.h"
 
 namespace redeliver::tester {
 

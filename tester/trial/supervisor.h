@@ -5,7 +5,7 @@
 #include <string>
 
 #include "tester/trial/caller.h"
-#include "tester/trial/timeline.h"
+#include "tester/trial/state/timeline.h"
 
 namespace redeliver::tester {
 

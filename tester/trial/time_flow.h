@@ -14,6 +14,9 @@ namespace redeliver::tester {
 /// Time stands still while a thread runs or a request is in flight, and then moves to the next
 /// timer and no further. If a sleeping worker may be waiting for something that redeliver does not
 /// see, it moves no faster than the machine's clock.
+///
+/// Reading /proc is the loop's largest cost. So this class may guess that a worker is busy, but
+/// never that it sleeps.
 class TimeFlow {
 public:
     TimeFlow(TrialState& trial, Publisher& publisher) : trial_(trial), publisher_(publisher) {}

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "tester/decide/decide.h"
-#include "tester/trial/heartbeats.h"
+#include "tester/trial/decide/decide.h"
 #include "tester/trial/injector.h"
-#include "tester/trial/symptom_watch.h"
 #include "tester/trial/time_flow.h"
+#include "tester/trial/watches/heartbeats.h"
+#include "tester/trial/watches/symptom_watch.h"
 
 namespace redeliver::tester {
 

@@ -7,11 +7,11 @@
 #include <fmt/format.h>
 
 #include "sim/ensure.h"
-#include "tester/decide/conclude.h"
-#include "tester/servers/harmless_requests.h"
-#include "tester/trial/stale_maps.h"
+#include "tester/trial/decide/conclude.h"
+#include "tester/trial/watches/stale_maps.h"
 #include "tester/trial/write_recorder.h"
 #include "tester/trial/write_trap.h"
+#include "tester/world/servers/harmless_requests.h"
 
 namespace redeliver::tester {
 

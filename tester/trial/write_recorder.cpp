@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "tester/process/peers.h"
+#include "tester/world/process/peers.h"
 
 namespace redeliver::tester {
 

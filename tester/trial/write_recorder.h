@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "tester/trial/trial_state.h"
-#include "tester/writes/server_writes.h"
+#include "tester/trial/state/trial_state.h"
+#include "tester/world/writes/server_writes.h"
 
 namespace redeliver::tester {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <csignal>
 
-#include "tester/process/peers.h"
+#include "tester/world/process/peers.h"
 
 namespace redeliver::tester {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "tester/trial/trial_state.h"
+#include "tester/trial/state/trial_state.h"
 
 /// For brokers that push messages, and do not answer acknowledgements.
 ///

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "tester/endings/changes.h"
-#include "tester/messages/request_history.h"
+#include "tester/evidence/messages/request_history.h"
+#include "tester/evidence/values/changes.h"
 
 namespace redeliver::tester {
 namespace {

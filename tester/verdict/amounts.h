@@ -8,8 +8,8 @@
 #include <set>
 #include <string>
 
-#include "tester/endings/values.h"
-#include "tester/history/write.h"
+#include "tester/evidence/values/values.h"
+#include "tester/evidence/write.h"
 
 /// How much work a worker's writes have left in each place. Its data is not restored between
 /// trials, and each trial has new keys, so amounts can be compared where rows cannot.

@@ -8,10 +8,11 @@
 
 #include "model/server.h"
 #include "tester/durations.h"
-#include "tester/endings/failed_jobs.h"
-#include "tester/endings/questions.h"
-#include "tester/endings/repeatable_mails.h"
-#include "tester/endings/stale_keys.h"
+#include "tester/evidence/excuses/best_effort_answers.h"
+#include "tester/evidence/excuses/questions.h"
+#include "tester/verdict/endings/failed_jobs.h"
+#include "tester/verdict/endings/repeatable_mails.h"
+#include "tester/verdict/endings/stale_keys.h"
 #include "tester/verdict/given_up.h"
 #include "tester/verdict/refused_retry.h"
 

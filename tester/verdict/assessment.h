@@ -1,6 +1,6 @@
 #pragma once
 
-#include "tester/endings/random_cells.h"
+#include "tester/verdict/endings/random_cells.h"
 #include "tester/verdict/references.h"
 
 namespace redeliver::tester {

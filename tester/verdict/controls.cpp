@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "tester/durations.h"
-#include "tester/endings/values.h"
+#include "tester/evidence/values/values.h"
 #include "tester/verdict/verdicts.h"
 
 namespace redeliver::tester {

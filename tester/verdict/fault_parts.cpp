@@ -2,10 +2,10 @@
 // trial is blamed only for what neither of its parts explains.
 
 #include <algorithm>
-#include "tester/checks/checks.h"
-#include "tester/endings/rules.h"
-#include "tester/history/held_request.h"
+#include "tester/evidence/excuses/rules.h"
+#include "tester/evidence/held_request.h"
 #include "tester/verdict/assessment.h"
+#include "tester/verdict/checks.h"
 #include "tester/verdict/verdicts.h"
 
 namespace redeliver::tester {

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "tester/endings/failed_jobs.h"
+#include "tester/verdict/endings/failed_jobs.h"
 
 namespace redeliver::tester {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "tester/endings/reference.h"
-#include "tester/history/record.h"
+#include "tester/evidence/record.h"
+#include "tester/verdict/endings/reference.h"
 
 namespace redeliver::tester {
 

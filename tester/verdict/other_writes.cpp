@@ -7,12 +7,12 @@
 
 #include <fmt/format.h>
 
-#include "tester/endings/best_effort.h"
-#include "tester/endings/questions.h"
-#include "tester/history/call_names.h"
-#include "tester/messages/message_template.h"
-#include "tester/messages/message_tracker.h"
-#include "tester/messages/request_history.h"
+#include "tester/evidence/call_names.h"
+#include "tester/evidence/excuses/best_effort_answers.h"
+#include "tester/evidence/excuses/questions.h"
+#include "tester/evidence/messages/message_template.h"
+#include "tester/evidence/messages/message_tracker.h"
+#include "tester/evidence/messages/request_history.h"
 
 namespace redeliver::tester {
 namespace {

@@ -5,10 +5,10 @@
 #include <optional>
 #include <vector>
 
-#include "tester/endings/serial_orders.h"
-#include "tester/schedules/schedule_check.h"
-#include "tester/topology/setup.h"
+#include "tester/setup/setup.h"
+#include "tester/verdict/endings/serial_orders.h"
 #include "tester/verdict/evidence.h"
+#include "tester/verdict/schedules/schedule_check.h"
 
 namespace redeliver::tester {
 

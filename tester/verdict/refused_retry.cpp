@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "tester/endings/questions.h"
-#include "tester/endings/values.h"
+#include "tester/evidence/excuses/questions.h"
+#include "tester/evidence/values/values.h"
 
 namespace redeliver::tester {
 namespace {

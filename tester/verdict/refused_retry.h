@@ -1,6 +1,6 @@
 #pragma once
 
-#include "tester/history/record.h"
+#include "tester/evidence/record.h"
 
 namespace redeliver::tester {
 

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <ranges>
 
-#include "tester/endings/job_libraries.h"
+#include "tester/evidence/values/job_libraries.h"
 
 namespace redeliver::tester {
 

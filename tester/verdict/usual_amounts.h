@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "tester/endings/changes.h"
-#include "tester/topology/setup.h"
+#include "tester/evidence/values/changes.h"
+#include "tester/setup/setup.h"
 #include "tester/verdict/amounts.h"
 #include "tester/verdict/evidence.h"
 

@@ -4,11 +4,11 @@
 
 #include <fmt/format.h>
 
-#include "tester/checks/checks.h"
-#include "tester/endings/questions.h"
-#include "tester/endings/rules.h"
-#include "tester/history/held_request.h"
-#include "tester/history/overlap.h"
+#include "tester/evidence/excuses/questions.h"
+#include "tester/evidence/excuses/rules.h"
+#include "tester/evidence/held_request.h"
+#include "tester/evidence/overlap.h"
+#include "tester/verdict/checks.h"
 
 namespace redeliver::tester {
 

@@ -3,7 +3,7 @@
 
 #include <cstdlib>
 
-#include "cli/files.h"
+#include "cli/io/files.h"
 #include "tests/cli/program.h"
 #include "tests/tester/namespaces.h"
 

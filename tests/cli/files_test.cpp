@@ -1,10 +1,10 @@
-#include "cli/files.h"
+#include "cli/io/files.h"
 
 #include <gtest/gtest.h>
 
 #include <filesystem>
 
-#include "cli/errors.h"
+#include "cli/io/errors.h"
 #include "tests/cli/program.h"
 
 namespace redeliver::cli {

@@ -1,8 +1,8 @@
-#include "cli/numbers.h"
+#include "cli/syntax/numbers.h"
 
 #include <gtest/gtest.h>
 
-#include "cli/errors.h"
+#include "cli/io/errors.h"
 
 namespace redeliver::cli {
 namespace numbers_test {

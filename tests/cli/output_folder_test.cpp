@@ -9,8 +9,8 @@
 #include <csignal>
 #include <map>
 
-#include "cli/own_files.h"
-#include "tester/process/descriptor.h"
+#include "cli/io/own_files.h"
+#include "tester/world/process/descriptor.h"
 #include "tests/cli/story_folder.h"
 
 namespace redeliver::cli {

@@ -1,6 +1,6 @@
 // A full disk ends with 70 and one line, a reader that is gone without a word.
 
-#include "cli/output.h"
+#include "cli/io/output.h"
 
 #include <fcntl.h>
 #include <gmock/gmock.h>
@@ -9,7 +9,7 @@
 
 #include <algorithm>
 
-#include "cli/errors.h"
+#include "cli/io/errors.h"
 #include "tests/cli/program.h"
 
 namespace redeliver::cli {

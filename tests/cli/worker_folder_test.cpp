@@ -8,8 +8,8 @@
 #include <filesystem>
 #include <thread>
 
-#include "cli/files.h"
-#include "cli/own_files.h"
+#include "cli/io/files.h"
+#include "cli/io/own_files.h"
 #include "tests/cli/workers_fixture.h"
 
 namespace redeliver::cli {

@@ -9,7 +9,7 @@
 #include <unistd.h>
 #include <nlohmann/json.hpp>
 
-#include "tester/compose/project.h"
+#include "tester/setup/compose/project.h"
 
 namespace {
 

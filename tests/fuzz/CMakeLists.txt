@@ -27,27 +27,27 @@ function(instrument name)
 endfunction()
 
 instrument(amqp model/rabbitmq/wire/*.cpp)
-instrument(binlog tester/stores/binlog*.cpp)
-instrument(compose tester/compose/*.cpp)
+instrument(binlog tester/world/stores/mysql/binlog*.cpp)
+instrument(compose tester/setup/compose/*.cpp)
 instrument(csv scenarios/tables/*.cpp)
-instrument(evidence tester/evidence/evidence_reader.cpp)
+instrument(evidence tester/campaign/stored/evidence_reader.cpp)
 instrument(format scenarios/format/*.cpp)
 instrument(http model/http/request_reader.cpp)
 instrument(json scenarios/json/*.cpp)
 instrument(kafka model/kafka/wire/*.cpp)
-instrument(relays tester/servers/*namer*.cpp tester/servers/bson.cpp tester/servers/dns.cpp tester/servers/smtp_stub.cpp
-    tester/messages/mime.cpp tester/messages/cells.cpp)
-instrument(postgres tester/servers/postgres_answers.cpp tester/servers/postgres_reader.cpp
-    tester/servers/postgres_channels.cpp)
+instrument(relays tester/world/servers/*namer*.cpp tester/world/servers/bson.cpp tester/world/servers/dns.cpp tester/world/servers/smtp_stub.cpp
+    tester/evidence/messages/mime.cpp tester/evidence/messages/cells.cpp)
+instrument(postgres tester/world/servers/postgres_answers.cpp tester/world/servers/postgres_reader.cpp
+    tester/world/servers/postgres_channels.cpp)
 instrument(resp model/redis/resp/*.cpp)
 instrument(resp_steps model/redis/wire/*.cpp)
 instrument(sql scenarios/own/sql_*.cpp)
 instrument(sqs model/sqs/wire/*.cpp)
 instrument(trace reports/trace/trace_reader.cpp reports/trace/trace_file.cpp reports/trace/older_traces.cpp)
-instrument(workers tester/topology/case.cpp tester/topology/option_values.cpp tester/messages/decoding.cpp
-    tester/checks/known.cpp tester/checks/accepted_endings.cpp tester/checks/accepted_findings.cpp
-    tester/checks/accepted_windows.cpp tester/checks/accept_line.cpp tester/checks/fault_pattern.cpp
-    tester/messages/statements.cpp)
+instrument(workers tester/setup/case.cpp tester/setup/option_values.cpp tester/evidence/messages/decoding.cpp
+    tester/setup/accept/known.cpp tester/setup/accept/accepted_endings.cpp tester/setup/accept/accepted_findings.cpp
+    tester/setup/accept/accepted_windows.cpp tester/setup/accept/accept_line.cpp tester/setup/accept/fault_pattern.cpp
+    tester/evidence/messages/statements.cpp)
 
 file(GLOB_RECURSE release_libraries CONFIGURE_DEPENDS ${root}build/release/libredeliver_*.a)
 list(JOIN release_libraries , release_libraries)

@@ -3,8 +3,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "tester/process/private_folder.h"
-#include "tester/stores/binlog.h"
+#include "tester/world/process/private_folder.h"
+#include "tester/world/stores/mysql/binlog.h"
 #include "tests/fuzz/target.h"
 
 namespace redeliver::fuzz {

@@ -6,9 +6,9 @@
 #include <string>
 
 #include "scenarios/json/parse.h"
-#include "tester/compose/draft.h"
-#include "tester/process/private_folder.h"
-#include "tester/topology/worker_file.h"
+#include "tester/setup/compose/draft.h"
+#include "tester/setup/worker_file.h"
+#include "tester/world/process/private_folder.h"
 #include "tests/fuzz/target.h"
 
 namespace redeliver::fuzz {

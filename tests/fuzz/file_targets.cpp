@@ -15,11 +15,11 @@
 #include "scenarios/own/sql.h"
 #include "scenarios/tables/column.h"
 #include "tester/campaign/result/review.h"
-#include "tester/checks/known.h"
-#include "tester/evidence/evidence_file.h"
-#include "tester/messages/cells.h"
-#include "tester/messages/statements.h"
-#include "tester/topology/case.h"
+#include "tester/campaign/stored/evidence_file.h"
+#include "tester/evidence/messages/cells.h"
+#include "tester/evidence/messages/statements.h"
+#include "tester/setup/accept/known.h"
+#include "tester/setup/case.h"
 #include "tests/fuzz/target.h"
 
 namespace redeliver::fuzz {

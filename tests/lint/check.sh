@@ -2,8 +2,9 @@
 # Has the linters of each language read what is new: what was added since the released commit, and not
 # merely moved. What is older was written to other rules, and is left alone until someone rewrites it.
 #
-#   tests/lint/check.sh
+#   tests/lint/check.sh [--within MINUTES]
 #
+# clang-tidy is slow, so it reads only the folders that you have changed. It starts none after MINUTES, and lists those.
 # The linters also read tests that were added after the second release. The type checkers do not, except for
 # the programs that check others: here, in tests/judges, tests/released and tests/speed. Files that are frozen in
 # the subfolders of tests/released are never read.
@@ -102,21 +103,23 @@ for commit in "$released" "$tests_linted_after"; do
     git cat-file -e "$commit^{commit}" 2>/dev/null || git fetch --quiet --depth 1 origin "$commit" ||
         fail "git has no commit $commit, so it cannot tell which files are new"
 done
-mapfile -t cpp < <(new '*.cpp' '*.h' ':!tests' && new_tests cpp h)
+# Git no longer recognises some of the files that have moved from cli/ into its subfolders.
+mapfile -t moved < <(git ls-tree --name-only "$released:cli")
+mapfile -t cpp < <(new '*.cpp' '*.h' ':!tests' "${moved[@]/#/:!cli/*/}" && new_tests cpp h)
 mapfile -t typed_python < <(new '*.py' ':!tests' && new tests/{judges,lint,released,speed}/'*.py' ':!tests/released/*/*')
 mapfile -t python < <({ printf '%s\n' "${typed_python[@]}" && new_tests py; } | sort --unique)
 designs=(examples/scripts/*.js scenarios/script/starter.js scenarios/exercises/*-*.js)
 mapfile -t typed_javascript < <(new '*.js' '*.mjs' ':!tests' ':!packaging/npm' ':!examples/quickstart' \
-    ':!tester/sources' "${designs[@]/#/:!}")
+    ':!tester/world/sources' "${designs[@]/#/:!}")
 mapfile -t javascript < <(new '*.js' '*.mjs' ':!tests' && new_tests js mjs)
 mapfile -t shell < <(new_shell_scripts)
 
 installed "$here/requirements.txt" install_python_tools
 [[ ${#javascript[@]} == 0 ]] || installed "$here/package-lock.json" install_node_tools
 
-records=${REDELIVER_RECORDS:-$here}
-mkdir -p "$records" && touch "$records/tidy_passed.txt"
-judge clang-tidy "$bin/python" "$here/tidy.py" "$bin/clang-tidy" "$records/tidy_passed.txt" -- "${cpp[@]}"
+[[ $# == 0 || ($# == 2 && $1 == --within) ]] || fail "found '$*', expected --within MINUTES or nothing"
+PYTHONPATH=tests/judges "$bin/python" -B "$here/tidy.py" "$bin/clang-tidy" "${2:-inf}" "${cpp[@]}" >"$tools/tidy.log" &
+tidy=$!
 judge ruff "$bin/ruff" check --quiet --config "$here/ruff.toml" -- "${python[@]}"
 judge "ruff format" "$bin/ruff" format --quiet --diff --config "$here/ruff.toml" -- "${python[@]}"
 # The starters of exercises import the client that lies beside them. Package builders import from
@@ -128,4 +131,6 @@ judge tsc check_types_of_javascript -- "${typed_javascript[@]}"
 judge "tsc, designs" check_types_of_designs -- "${designs[@]}"
 judge "tsc, npm package" "$node/tsc" --project -- "$here/tsconfig.npm.json"
 judge shellcheck "$bin/shellcheck" --external-sources -- "${shell[@]}"
+wait "$tidy" || failed=1
+cat "$tools/tidy.log"
 exit "$failed"

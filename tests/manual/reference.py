@@ -23,10 +23,10 @@ TARGETS = {
 }
 # The program does not print the sentences of its worker faults, so they are read from the source.
 WORKER_FAULTS = {
-    "any": "tester/history/fault.cpp",
-    "HTTP stub": "tester/history/server_faults.h",
-    "mail": "tester/servers/smtp_stub.cpp",
-    "PostgreSQL": "tester/history/server_faults.cpp",
+    "any": "tester/evidence/fault.cpp",
+    "HTTP stub": "tester/evidence/server_faults.h",
+    "mail": "tester/world/servers/smtp_stub.cpp",
+    "PostgreSQL": "tester/evidence/server_faults.cpp",
     "Redis": "model/redis/wire/faults.h",
     "Kafka": "model/kafka/wire/faults.h",
     "RabbitMQ": "model/rabbitmq/wire/faults.h",
@@ -152,7 +152,7 @@ def faults_page(program: Path) -> str:
 
 def findings() -> list[str]:
     """The rows of the table in docs/reference/findings.md."""
-    source = (ROOT / "tester/checks/checks.cpp").read_text()
+    source = (ROOT / "tester/evidence/promise.cpp").read_text()
     found = re.findall(r'PromiseInfo\{Promise::\w+,\s+"([A-Z ]+)",\s+"([^"]+)"', source)
     assert len(found) == source.count("PromiseInfo{")
     return [row([f"`{name}`", consequence]) for name, consequence in found]

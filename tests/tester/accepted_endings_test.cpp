@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tester/checks/known.h"
+#include "tester/setup/accept/known.h"
 #include "tests/tester/recorded_writes.h"
 
 namespace redeliver::tester::recorded {

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tester/checks/known.h"
+#include "tester/setup/accept/known.h"
 
 namespace redeliver::tester {
 namespace accepted_findings_test {

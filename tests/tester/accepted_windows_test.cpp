@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "tester/campaign/result/findings_to_accept.h"
-#include "tester/checks/accept_upgrade.h"
+#include "tester/setup/accept/accept_upgrade.h"
 #include "tests/tester/located_trials.h"
 
 namespace redeliver::tester {
@@ -69,9 +69,9 @@ TEST_F(AcceptedWindowsTest, GoByTheEffectsThatConcurrentCodeHasDone) {
         return tried;
     };
     EXPECT_TRUE(accepts(known, with_other_order(0, 1)));
-    EXPECT_TRUE(accepts(known, with_other_order(5, 3)));
+    EXPECT_TRUE(accepts(known, with_other_order(4, 3)));
     EXPECT_FALSE(accepts(known, with_other_order(0, 2)));
-    EXPECT_FALSE(accepts(known, with_other_order(5, 2)));
+    EXPECT_FALSE(accepts(known, with_other_order(4, 2)));
 }
 
 TEST_F(AcceptedWindowsTest, NeedTheSameCompanions) {

@@ -3,10 +3,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tester/endings/job_libraries.h"
-#include "tester/evidence/evidence_migration.h"
-#include "tester/messages/statements.h"
-#include "tester/topology/setup.h"
+#include "tester/campaign/stored/evidence_migration.h"
+#include "tester/evidence/messages/statements.h"
+#include "tester/evidence/values/job_libraries.h"
+#include "tester/setup/setup.h"
 
 namespace redeliver::tester {
 namespace access_test {

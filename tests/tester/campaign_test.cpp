@@ -10,10 +10,11 @@
 #include "scenarios/json/bad_input.h"
 #include "tester/campaign/confirming/campaign.h"
 #include "tester/campaign/coverage/coverage.h"
-#include "tester/campaign/planning/plans.h"
 #include "tester/campaign/state/evaluator.h"
-#include "tester/messages/message_template.h"
-#include "tester/topology/case.h"
+#include "tester/evidence/messages/message_template.h"
+#include "tester/plan/plans.h"
+#include "tester/setup/case.h"
+#include "tester/verdict/checks.h"
 
 namespace redeliver::tester {
 namespace processes_test {

@@ -1,6 +1,6 @@
 // Which service a violation is attributed to.
 
-#include "tester/checks/checks.h"
+#include "tester/verdict/checks.h"
 
 #include <gtest/gtest.h>
 

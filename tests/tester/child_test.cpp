@@ -1,6 +1,6 @@
 // Processes that somebody else wrote, and what is left of them.
 
-#include "tester/process/child.h"
+#include "tester/world/process/child.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@
 #include <fstream>
 #include <thread>
 
-#include "tester/process/not_testable.h"
+#include "tester/world/process/not_testable.h"
 #include "tests/cli/program.h"
 
 namespace redeliver::tester {

@@ -7,10 +7,10 @@
 #include <fmt/format.h>
 
 #include "scenarios/json/parse.h"
-#include "tester/compose/assignments.h"
-#include "tester/compose/draft.h"
-#include "tester/process/private_folder.h"
-#include "tester/topology/worker_file.h"
+#include "tester/setup/compose/assignments.h"
+#include "tester/setup/compose/draft.h"
+#include "tester/setup/worker_file.h"
+#include "tester/world/process/private_folder.h"
 
 namespace redeliver::tester::compose {
 namespace compose_test {

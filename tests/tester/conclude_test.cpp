@@ -1,4 +1,4 @@
-#include "tester/decide/conclude.h"
+#include "tester/trial/decide/conclude.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

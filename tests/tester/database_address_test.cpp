@@ -1,6 +1,6 @@
 // Which databases redeliver connects to, judged by their URL alone: nothing here opens a socket.
 
-#include "tester/servers/database_address.h"
+#include "tester/world/servers/database_address.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // What a trial does next. Each row is worked out from the rule that its name states.
 
-#include "tester/decide/decide.h"
+#include "tester/trial/decide/decide.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

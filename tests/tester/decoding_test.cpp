@@ -1,6 +1,6 @@
 // Finding the key of a message in the encodings that workers use.
 
-#include "tester/messages/decoding.h"
+#include "tester/evidence/messages/decoding.h"
 
 #include <gtest/gtest.h>
 

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tester/effects/effects.h"
-#include "tester/trial/ledger.h"
+#include "tester/trial/effects/effects.h"
+#include "tester/trial/state/ledger.h"
 
 namespace redeliver::tester {
 namespace effect_order_test {

@@ -1,11 +1,11 @@
-#include "tester/campaign/planning/effect_plan.h"
+#include "tester/plan/effect_plan.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tester/campaign/planning/plans.h"
-#include "tester/messages/statements.h"
-#include "tester/topology/worker_file.h"
+#include "tester/evidence/messages/statements.h"
+#include "tester/plan/plans.h"
+#include "tester/setup/worker_file.h"
 
 namespace redeliver::tester::effect_plan_test {
 

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tester/endings/blind_spots.h"
-#include "tester/endings/hashes.h"
+#include "tester/evidence/values/hashes.h"
+#include "tester/verdict/endings/blind_spots.h"
 #include "tests/tester/recorded_writes.h"
 
 namespace redeliver::tester::recorded {

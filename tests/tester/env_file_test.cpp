@@ -1,4 +1,4 @@
-#include "tester/topology/env_file.h"
+#include "tester/setup/env_file.h"
 
 #include <gtest/gtest.h>
 

@@ -7,12 +7,12 @@
 #include <fstream>
 
 #include "tester/campaign/coverage/evidence_gaps.h"
-#include "tester/campaign/planning/effect_plan.h"
 #include "tester/campaign/result/review.h"
-#include "tester/endings/hashes.h"
-#include "tester/evidence/evidence_file.h"
-#include "tester/messages/decoding.h"
-#include "tester/secrets/secrets.h"
+#include "tester/campaign/stored/evidence_file.h"
+#include "tester/evidence/messages/decoding.h"
+#include "tester/evidence/secrets/secrets.h"
+#include "tester/evidence/values/hashes.h"
+#include "tester/plan/effect_plan.h"
 #include "tests/cli/program.h"
 #include "tests/source_root.h"
 #include "tests/tester/recorded_writes.h"

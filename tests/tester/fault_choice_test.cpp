@@ -1,6 +1,6 @@
 // Which kinds of fault `redeliver test` injects, given its options.
 
-#include "tester/topology/fault_choice.h"
+#include "tester/setup/fault_choice.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,9 +10,9 @@
 #include <fmt/format.h>
 
 #include "scenarios/json/bad_input.h"
-#include "tester/topology/built_in.h"
-#include "tester/topology/option_table.h"
-#include "tester/topology/worker_file.h"
+#include "tester/setup/built_in.h"
+#include "tester/setup/option_table.h"
+#include "tester/setup/worker_file.h"
 
 namespace redeliver::tester {
 namespace fault_choice_test {

@@ -14,7 +14,7 @@
 
 #include "reports/tester/key_steps.h"
 #include "reports/tester/row_words.h"
-#include "tester/topology/case.h"
+#include "tester/setup/case.h"
 #include "tests/tester/located_trials.h"
 
 namespace redeliver::tester {

@@ -7,10 +7,10 @@
 #include <fmt/format.h>
 
 #include "tester/campaign/result/operation_merge.h"
-#include "tester/flows/candidates.h"
-#include "tester/flows/flow_tap.h"
-#include "tester/flows/other_operation.h"
-#include "tester/topology/case.h"
+#include "tester/setup/case.h"
+#include "tester/trial/flows/candidates.h"
+#include "tester/trial/flows/flow_tap.h"
+#include "tester/trial/flows/other_operation.h"
 
 namespace redeliver::tester {
 namespace flows_test {

@@ -8,8 +8,9 @@
 #include <fmt/format.h>
 
 #include "tester/campaign/result/review.h"
-#include "tester/evidence/evidence_file.h"
+#include "tester/campaign/stored/evidence_file.h"
 #include "tester/findings/executed_steps.h"
+#include "tester/verdict/checks.h"
 #include "tests/source_root.h"
 
 namespace redeliver::tester {

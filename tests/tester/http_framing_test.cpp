@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
-#include "tester/messages/cells.h"
-#include "tester/servers/namers.h"
+#include "tester/evidence/messages/cells.h"
+#include "tester/world/servers/namers.h"
 
 namespace redeliver::tester {
 namespace http_framing_test {

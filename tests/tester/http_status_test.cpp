@@ -4,10 +4,10 @@
 
 #include <sys/socket.h>
 
-#include "tester/history/rows.h"
-#include "tester/messages/decoding.h"
-#include "tester/servers/relay.h"
-#include "tester/trial/gate.h"
+#include "tester/evidence/messages/decoding.h"
+#include "tester/evidence/rows.h"
+#include "tester/trial/state/gate.h"
+#include "tester/world/servers/relay.h"
 
 namespace redeliver::tester {
 namespace http_status_test {

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tester/servers/http_stub.h"
-#include "tester/topology/built_in.h"
+#include "tester/setup/built_in.h"
+#include "tester/world/servers/http_stub.h"
 
 namespace redeliver::tester {
 namespace http_stub_test {

@@ -1,6 +1,6 @@
 // Which fetches and acknowledgements belong to the job under test, beside periodic jobs.
 
-#include "tester/messages/job_ids.h"
+#include "tester/evidence/messages/job_ids.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Which limit on jumps follows from what an idle application does.
 
-#include "tester/decide/jump_check.h"
+#include "tester/trial/decide/jump_check.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

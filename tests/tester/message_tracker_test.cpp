@@ -1,6 +1,6 @@
 // Recognising messages by their keys, and by the ids that brokers and queue libraries give them.
 
-#include "tester/messages/message_tracker.h"
+#include "tester/evidence/messages/message_tracker.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 
-#include "tester/checks/accept_migration.h"
-#include "tester/checks/known.h"
-#include "tester/topology/case.h"
+#include "tester/setup/accept/accept_migration.h"
+#include "tester/setup/accept/known.h"
+#include "tester/setup/case.h"
 
 namespace redeliver::tester {
 namespace migration_test {

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tester/servers/bson.h"
-#include "tester/servers/namers.h"
+#include "tester/world/servers/bson.h"
+#include "tester/world/servers/namers.h"
 
 namespace redeliver::tester {
 namespace namers_test {

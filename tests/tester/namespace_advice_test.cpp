@@ -1,11 +1,11 @@
-#include "tester/process/namespace_advice.h"
+#include "tester/world/process/namespace_advice.h"
 
 #include <filesystem>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tester/process/private_folder.h"
+#include "tester/world/process/private_folder.h"
 
 namespace redeliver::tester {
 namespace namespace_advice_test {

@@ -1,6 +1,6 @@
 // Every address here is a listener that the test itself has opened on loopback.
 
-#include "tester/process/network_fence.h"
+#include "tester/world/process/network_fence.h"
 
 #include <gtest/gtest.h>
 #include <netinet/in.h>
@@ -12,9 +12,9 @@
 #include <cstdlib>
 #include <optional>
 
-#include "tester/process/child.h"
-#include "tester/process/process_tree.h"
-#include "tester/process/server_socket.h"
+#include "tester/world/process/child.h"
+#include "tester/world/process/process_tree.h"
+#include "tester/world/process/server_socket.h"
 #include "tests/tester/namespaces.h"
 
 namespace redeliver::tester {

@@ -1,4 +1,4 @@
-#include "tester/trial/page_recorder.h"
+#include "tester/trial/state/page_recorder.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

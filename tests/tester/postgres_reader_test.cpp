@@ -1,13 +1,13 @@
 // What clients of PostgreSQL say, and when the server has answered, however the bytes arrive.
 
-#include "tester/servers/postgres_reader.h"
+#include "tester/world/servers/postgres_reader.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <string>
 
-#include "tester/servers/postgres_answers.h"
+#include "tester/world/servers/postgres_answers.h"
 #include "tests/tester/postgres_messages.h"
 
 namespace redeliver::tester {

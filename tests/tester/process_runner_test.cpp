@@ -5,8 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tester/checks/checks.h"
-#include "tester/process/not_testable.h"
+#include "tester/evidence/promise.h"
+#include "tester/world/process/not_testable.h"
 #include "tests/cli/program.h"
 #include "tests/source_root.h"
 #include "tests/tester/workers.h"

@@ -5,9 +5,10 @@
 
 #include "tester/campaign/confirming/failing_message.h"
 #include "tester/campaign/result/promise_rows.h"
-#include "tester/effects/last_value.h"
-#include "tester/effects/shown_order.h"
-#include "tester/endings/stale_keys.h"
+#include "tester/trial/effects/last_value.h"
+#include "tester/trial/effects/shown_order.h"
+#include "tester/verdict/checks.h"
+#include "tester/verdict/endings/stale_keys.h"
 #include "tests/tester/recorded_writes.h"
 
 namespace redeliver::tester {

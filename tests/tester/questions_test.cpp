@@ -3,10 +3,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tester/checks/known.h"
-#include "tester/endings/questions.h"
-#include "tester/messages/cells.h"
-#include "tester/topology/case.h"
+#include "tester/evidence/excuses/questions.h"
+#include "tester/evidence/messages/cells.h"
+#include "tester/setup/accept/known.h"
+#include "tester/setup/case.h"
 #include "tests/tester/random_application.h"
 
 namespace redeliver::tester::recorded {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "tester/campaign/running/process_runner.h"
-#include "tester/checks/checks.h"
+#include "tester/verdict/checks.h"
 #include "tests/cli/program.h"
 #include "tests/source_root.h"
 #include "tests/tester/workers.h"

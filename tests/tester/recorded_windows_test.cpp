@@ -12,7 +12,7 @@
 #include "reports/tester/finding_lines.h"
 #include "tester/campaign/result/findings_to_accept.h"
 #include "tester/campaign/result/review.h"
-#include "tester/evidence/evidence_file.h"
+#include "tester/campaign/stored/evidence_file.h"
 #include "tests/cli/program.h"
 #include "tests/source_root.h"
 

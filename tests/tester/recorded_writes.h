@@ -7,7 +7,7 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
-#include "tester/checks/checks.h"
+#include "tester/verdict/checks.h"
 #include "tester/verdict/verdicts.h"
 
 /// Trials of an application, as lists of writes that are made by hand.

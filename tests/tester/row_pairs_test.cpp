@@ -1,4 +1,4 @@
-#include "tester/stores/row_pairs.h"
+#include "tester/world/stores/row_pairs.h"
 
 #include <gmock/gmock.h>
 

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "tester/schedules/schedule_check.h"
+#include "tester/verdict/schedules/schedule_check.h"
 
 namespace redeliver::tester {
 namespace {

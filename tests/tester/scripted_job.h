@@ -7,8 +7,8 @@
 
 #include "tester/campaign/baselines/flow_operations.h"
 #include "tester/campaign/trials/follow_ups.h"
-#include "tester/topology/built_in.h"
-#include "tester/trial/shared_publisher.h"
+#include "tester/setup/built_in.h"
+#include "tester/trial/state/shared_publisher.h"
 #include "tests/cli/program.h"
 #include "tests/tester/recorded_writes.h"
 

@@ -1,4 +1,4 @@
-#include "tester/secrets/secrets.h"
+#include "tester/evidence/secrets/secrets.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

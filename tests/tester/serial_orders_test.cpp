@@ -1,11 +1,11 @@
 // The right endings of several calls, and of a job that keeps failing.
 
-#include "tester/endings/serial_orders.h"
+#include "tester/verdict/endings/serial_orders.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tester/endings/failed_jobs.h"
+#include "tester/verdict/endings/failed_jobs.h"
 #include "tests/tester/recorded_writes.h"
 
 namespace redeliver::tester::recorded {

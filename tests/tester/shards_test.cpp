@@ -1,6 +1,6 @@
 // How faults are assigned to shards, and what the shards' results add up to.
 
-#include "tester/campaign/planning/shards.h"
+#include "tester/plan/shards.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "tester/campaign/confirming/campaign.h"
-#include "tester/servers/harmless_requests.h"
+#include "tester/world/servers/harmless_requests.h"
 
 namespace redeliver::tester {
 namespace shared_work_test {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "tester/decide/snapshot.h"
+#include "tester/trial/decide/snapshot.h"
 
 namespace redeliver::tester {
 

@@ -1,9 +1,9 @@
-#include "tester/sources/source_lines.h"
+#include "tester/world/sources/source_lines.h"
 
 #include <gtest/gtest.h>
 
-#include "tester/process/shell_command.h"
-#include "tester/sources/stack_log.h"
+#include "tester/world/process/shell_command.h"
+#include "tester/world/sources/stack_log.h"
 #include "tests/cli/program.h"
 
 namespace redeliver::tester {

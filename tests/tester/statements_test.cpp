@@ -1,6 +1,6 @@
 // What statements of SQL are called as steps of the protocol.
 
-#include "tester/messages/statements.h"
+#include "tester/evidence/messages/statements.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -9,9 +9,9 @@
 #include <fmt/ranges.h>
 #include <gmock/gmock.h>
 
-#include "tester/stores/byte_cursor.h"
-#include "tester/stores/mysql_connection.h"
-#include "tester/stores/postgres_connection.h"
+#include "tester/world/stores/byte_cursor.h"
+#include "tester/world/stores/mysql/mysql_connection.h"
+#include "tester/world/stores/postgres_connection.h"
 
 namespace redeliver::tester {
 namespace {

@@ -1,4 +1,4 @@
-#include "tester/campaign/planning/time_estimate.h"
+#include "tester/campaign/time_estimate.h"
 
 #include <gtest/gtest.h>
 

@@ -12,11 +12,11 @@
 #include <string>
 #include <thread>
 
-#include "tester/decide/cpu_account.h"
-#include "tester/process/child.h"
-#include "tester/process/go_clock.h"
-#include "tester/process/shell_command.h"
-#include "tester/process/worker_clock.h"
+#include "tester/trial/decide/cpu_account.h"
+#include "tester/world/process/child.h"
+#include "tester/world/process/go_clock.h"
+#include "tester/world/process/shell_command.h"
+#include "tester/world/process/worker_clock.h"
 #include "tests/source_root.h"
 
 namespace redeliver::tester {

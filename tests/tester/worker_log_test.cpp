@@ -1,6 +1,6 @@
 // Which lines of a failed worker's output are shown first.
 
-#include "tester/process/worker_log.h"
+#include "tester/evidence/worker_log.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

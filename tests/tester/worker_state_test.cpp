@@ -1,4 +1,4 @@
-#include "tester/decide/worker_state.h"
+#include "tester/trial/decide/worker_state.h"
 
 #include <gtest/gtest.h>
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "tester/campaign/running/process_runner.h"
-#include "tester/checks/checks.h"
-#include "tester/topology/built_in.h"
+#include "tester/setup/built_in.h"
+#include "tester/verdict/checks.h"
 #include "tests/cli/program.h"
 #include "tests/source_root.h"
 

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "sim/ensure.h"
-#include "tester/process/not_testable.h"
-#include "tester/sandbox/restore_files.h"
+#include "tester/world/process/not_testable.h"
+#include "tester/world/sandbox/restore_files.h"
 
 namespace redeliver::tester {
 namespace {

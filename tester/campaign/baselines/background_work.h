@@ -1,7 +1,7 @@
 #pragma once
 
 #include "tester/campaign/trials/script_runner.h"
-#include "tester/schedules/scheduled_runs.h"
+#include "tester/verdict/schedules/scheduled_runs.h"
 
 namespace redeliver::tester {
 

@@ -8,8 +8,8 @@
 #include "sim/ensure.h"
 #include "tester/campaign/baselines/only_sqlite.h"
 #include "tester/campaign/coverage/evidence_gaps.h"
-#include "tester/flows/candidates.h"
-#include "tester/process/not_testable.h"
+#include "tester/trial/flows/candidates.h"
+#include "tester/world/process/not_testable.h"
 
 namespace redeliver::tester {
 namespace {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "tester/campaign/state/application_job.h"
-#include "tester/process/not_testable.h"
+#include "tester/world/process/not_testable.h"
 
 /// SQLite runs inside a service, so its statements are no steps. These functions tell the user what
 /// that means for an application, before any time is spent on it.

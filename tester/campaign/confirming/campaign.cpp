@@ -10,12 +10,13 @@
 
 #include "sim/choices.h"
 #include "sim/ensure.h"
+#include "tester/campaign/confirming/branch_plan.h"
 #include "tester/campaign/confirming/failing_message.h"
 #include "tester/campaign/confirming/keyless_retries.h"
-#include "tester/campaign/planning/branch_plan.h"
-#include "tester/effects/shown_order.h"
-#include "tester/endings/questions.h"
-#include "tester/messages/request_history.h"
+#include "tester/evidence/excuses/questions.h"
+#include "tester/evidence/messages/request_history.h"
+#include "tester/trial/effects/shown_order.h"
+#include "tester/verdict/checks.h"
 
 namespace redeliver::tester {
 namespace {

@@ -8,17 +8,17 @@
 #include <utility>
 #include <vector>
 
-#include "tester/campaign/planning/baseline.h"
-#include "tester/campaign/planning/shards.h"
-#include "tester/checks/checks.h"
-#include "tester/checks/known.h"
-#include "tester/checks/limits.h"
+#include "tester/evidence/plan.h"
+#include "tester/evidence/promise.h"
+#include "tester/evidence/record.h"
 #include "tester/findings/effect_table.h"
 #include "tester/findings/step_labels.h"
 #include "tester/findings/window_groups.h"
-#include "tester/history/plan.h"
-#include "tester/history/record.h"
-#include "tester/sources/source_lines.h"
+#include "tester/plan/baseline.h"
+#include "tester/plan/shards.h"
+#include "tester/setup/accept/known.h"
+#include "tester/verdict/limits.h"
+#include "tester/world/sources/source_lines.h"
 
 namespace redeliver::tester {
 

@@ -7,8 +7,8 @@
 #include <tuple>
 
 #include "tester/campaign/confirming/findings.h"
-#include "tester/campaign/planning/plans.h"
-#include "tester/campaign/planning/trial_order.h"
+#include "tester/plan/plans.h"
+#include "tester/plan/trial_order.h"
 
 namespace redeliver::tester {
 

@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
-#include "tester/campaign/planning/plans.h"
-#include "tester/endings/questions.h"
-#include "tester/messages/request_history.h"
+#include "tester/evidence/excuses/questions.h"
+#include "tester/evidence/messages/request_history.h"
+#include "tester/plan/plans.h"
 
 namespace redeliver::tester {
 namespace {

@@ -7,6 +7,7 @@
 
 #include "tester/durations.h"
 #include "tester/findings/damage.h"
+#include "tester/verdict/checks.h"
 
 namespace redeliver::tester {
 namespace {

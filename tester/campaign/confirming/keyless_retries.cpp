@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "tester/endings/questions.h"
+#include "tester/evidence/excuses/questions.h"
 
 namespace redeliver::tester {
 namespace {

@@ -8,8 +8,8 @@
 #include <fmt/ranges.h>
 
 #include "tester/campaign/coverage/no_injection_point.h"
-#include "tester/campaign/planning/plans.h"
-#include "tester/messages/message_template.h"
+#include "tester/evidence/messages/message_template.h"
+#include "tester/plan/plans.h"
 
 namespace redeliver::tester {
 namespace {

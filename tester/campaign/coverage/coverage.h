@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "tester/campaign/confirming/campaign.h"
-#include "tester/effects/effects.h"
-#include "tester/messages/request_history.h"
-#include "tester/topology/setup.h"
+#include "tester/evidence/messages/request_history.h"
+#include "tester/setup/setup.h"
+#include "tester/trial/effects/effects.h"
 
 namespace redeliver::tester {
 

@@ -4,13 +4,13 @@
 
 #include <fmt/format.h>
 
-#include "tester/endings/best_effort.h"
-#include "tester/endings/blind_spots.h"
-#include "tester/endings/job_libraries.h"
-#include "tester/endings/questions.h"
-#include "tester/endings/stale_keys.h"
-#include "tester/history/overlap.h"
-#include "tester/writes/file_writes.h"
+#include "tester/evidence/excuses/best_effort_answers.h"
+#include "tester/evidence/excuses/questions.h"
+#include "tester/evidence/overlap.h"
+#include "tester/evidence/values/job_libraries.h"
+#include "tester/verdict/endings/blind_spots.h"
+#include "tester/verdict/endings/stale_keys.h"
+#include "tester/world/writes/file_writes.h"
 
 namespace redeliver::tester {
 namespace {

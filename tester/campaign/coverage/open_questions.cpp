@@ -6,8 +6,8 @@
 #include <fmt/ranges.h>
 
 #include "tester/campaign/confirming/findings.h"
-#include "tester/endings/changes.h"
-#include "tester/endings/questions.h"
+#include "tester/evidence/excuses/questions.h"
+#include "tester/evidence/values/changes.h"
 
 namespace redeliver::tester {
 namespace {

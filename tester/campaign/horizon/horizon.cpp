@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "sim/ensure.h"
-#include "tester/endings/comparison.h"
-#include "tester/schedules/scheduled_runs.h"
+#include "tester/verdict/endings/comparison.h"
+#include "tester/verdict/schedules/scheduled_runs.h"
 
 namespace redeliver::tester {
 

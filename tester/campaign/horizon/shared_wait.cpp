@@ -5,8 +5,8 @@
 
 #include "sim/ensure.h"
 #include "tester/campaign/horizon/trial_progress.h"
-#include "tester/endings/comparison.h"
-#include "tester/endings/rules.h"
+#include "tester/evidence/excuses/rules.h"
+#include "tester/verdict/endings/comparison.h"
 
 namespace redeliver::tester {
 

@@ -6,10 +6,10 @@
 #include <fmt/ranges.h>
 
 #include "sim/ensure.h"
-#include "tester/endings/comparison.h"
-#include "tester/endings/job_libraries.h"
-#include "tester/endings/rules.h"
-#include "tester/schedules/scheduled_runs.h"
+#include "tester/evidence/excuses/rules.h"
+#include "tester/evidence/values/job_libraries.h"
+#include "tester/verdict/endings/comparison.h"
+#include "tester/verdict/schedules/scheduled_runs.h"
 
 namespace redeliver::tester {
 

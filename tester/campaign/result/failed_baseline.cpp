@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/ascii.h"
-#include "tester/endings/questions.h"
+#include "tester/evidence/excuses/questions.h"
 #include "tester/verdict/references.h"
 
 namespace redeliver::tester {

@@ -8,7 +8,7 @@
 #include "tester/campaign/coverage/evidence_gaps.h"
 #include "tester/campaign/result/promise_rows.h"
 #include "tester/campaign/result/shard_merge.h"
-#include "tester/endings/changes.h"
+#include "tester/evidence/values/changes.h"
 
 namespace redeliver::tester {
 namespace {

@@ -8,11 +8,11 @@
 #include <fmt/format.h>
 
 #include "tester/campaign/confirming/failing_message.h"
-#include "tester/effects/shown_order.h"
-#include "tester/endings/best_effort.h"
-#include "tester/endings/blind_spots.h"
-#include "tester/endings/questions.h"
-#include "tester/messages/message_template.h"
+#include "tester/evidence/excuses/best_effort_answers.h"
+#include "tester/evidence/excuses/questions.h"
+#include "tester/evidence/messages/message_template.h"
+#include "tester/trial/effects/shown_order.h"
+#include "tester/verdict/endings/blind_spots.h"
 #include "tester/verdict/other_writes.h"
 #include "tester/verdict/references.h"
 

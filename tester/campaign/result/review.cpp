@@ -10,9 +10,9 @@
 #include "tester/campaign/result/promise_rows.h"
 #include "tester/campaign/result/unmatched_patterns.h"
 #include "tester/campaign/state/internal_error.h"
-#include "tester/endings/best_effort.h"
-#include "tester/endings/job_libraries.h"
-#include "tester/endings/questions.h"
+#include "tester/evidence/excuses/best_effort_answers.h"
+#include "tester/evidence/excuses/questions.h"
+#include "tester/evidence/values/job_libraries.h"
 
 namespace redeliver::tester {
 namespace {

@@ -8,10 +8,10 @@
 
 #include "tester/campaign/coverage/coverage.h"
 #include "tester/campaign/coverage/open_questions.h"
-#include "tester/flows/survey.h"
-#include "tester/process/not_testable.h"
-#include "tester/topology/options.h"
-#include "tester/trial/start_log.h"
+#include "tester/setup/options.h"
+#include "tester/trial/flows/survey.h"
+#include "tester/trial/state/start_log.h"
+#include "tester/world/process/not_testable.h"
 
 /// What a run of the tester returns.
 namespace redeliver::tester {

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "tester/endings/changes.h"
-#include "tester/writes/file_writes.h"
+#include "tester/evidence/values/changes.h"
+#include "tester/world/writes/file_writes.h"
 
 namespace redeliver::tester {
 namespace {

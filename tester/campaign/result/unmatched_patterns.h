@@ -3,7 +3,7 @@
 #include <set>
 #include <string>
 
-#include "tester/topology/setup.h"
+#include "tester/setup/setup.h"
 #include "tester/verdict/evidence.h"
 
 namespace redeliver::tester {

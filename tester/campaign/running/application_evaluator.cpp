@@ -8,11 +8,11 @@
 #include "sim/ensure.h"
 #include "tester/campaign/baselines/flow_operations.h"
 #include "tester/campaign/baselines/only_sqlite.h"
-#include "tester/campaign/planning/plans.h"
 #include "tester/campaign/running/application_gaps.h"
 #include "tester/campaign/running/user_commands.h"
 #include "tester/campaign/trials/follow_ups.h"
-#include "tester/process/not_testable.h"
+#include "tester/plan/plans.h"
+#include "tester/world/process/not_testable.h"
 
 namespace redeliver::tester {
 namespace {

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "tester/campaign/coverage/evidence_gaps.h"
-#include "tester/messages/message_template.h"
+#include "tester/evidence/messages/message_template.h"
 
 namespace redeliver::tester {
 

@@ -7,8 +7,8 @@
 
 #include "tester/campaign/state/evaluator.h"
 #include "tester/campaign/state/shared_evidence.h"
-#include "tester/messages/request_history.h"
-#include "tester/trial/worker_writes.h"
+#include "tester/evidence/messages/request_history.h"
+#include "tester/trial/state/worker_writes.h"
 
 namespace redeliver::tester {
 namespace {

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "tester/campaign/state/internal_error.h"
+#include "tester/verdict/checks.h"
 
 namespace redeliver::tester {
 namespace {

@@ -15,7 +15,7 @@
 
 #include "tester/campaign/running/job_pool.h"
 #include "tester/campaign/running/process_runner.h"
-#include "tester/checks/known.h"
+#include "tester/setup/accept/known.h"
 
 namespace redeliver::tester {
 

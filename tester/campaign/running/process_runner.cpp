@@ -9,10 +9,11 @@
 #include "tester/campaign/baselines/flow_operations.h"
 #include "tester/campaign/running/user_commands.h"
 #include "tester/campaign/state/internal_error.h"
-#include "tester/effects/shown_order.h"
-#include "tester/history/delayed_work.h"
-#include "tester/process/not_testable.h"
+#include "tester/evidence/delayed_work.h"
+#include "tester/trial/effects/shown_order.h"
 #include "tester/trial/trial.h"
+#include "tester/verdict/checks.h"
+#include "tester/world/process/not_testable.h"
 
 namespace redeliver::tester {
 namespace {

@@ -9,10 +9,10 @@
 
 #include "tester/campaign/coverage/coverage.h"
 #include "tester/campaign/state/evaluator.h"
-#include "tester/history/record.h"
-#include "tester/sandbox/sandbox.h"
-#include "tester/trial/shared_publisher.h"
-#include "tester/trial/trial_context.h"
+#include "tester/evidence/record.h"
+#include "tester/trial/state/shared_publisher.h"
+#include "tester/trial/state/trial_context.h"
+#include "tester/world/sandbox/sandbox.h"
 
 namespace redeliver::tester {
 

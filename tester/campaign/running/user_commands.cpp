@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "scenarios/json/printable.h"
-#include "tester/messages/statements.h"
+#include "tester/evidence/messages/statements.h"
 
 namespace redeliver::tester {
 namespace {

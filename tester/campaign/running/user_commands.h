@@ -1,6 +1,6 @@
 #pragma once
 
-#include "tester/trial/trial_context.h"
+#include "tester/trial/state/trial_context.h"
 
 /// The commands with which a user sets up, counts and checks the data.
 namespace redeliver::tester {

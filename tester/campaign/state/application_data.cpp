@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "tester/sandbox/restore_files.h"
-#include "tester/writes/file_writes.h"
+#include "tester/world/sandbox/restore_files.h"
+#include "tester/world/writes/file_writes.h"
 
 namespace redeliver::tester {
 

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "tester/history/ending.h"
-#include "tester/sandbox/sandbox.h"
-#include "tester/stores/store.h"
-#include "tester/trial/gate.h"
-#include "tester/trial/server_set.h"
+#include "tester/evidence/ending.h"
+#include "tester/trial/state/gate.h"
+#include "tester/trial/state/server_set.h"
+#include "tester/world/sandbox/sandbox.h"
+#include "tester/world/stores/store.h"
 
 namespace redeliver::tester {
 

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "tester/endings/changes.h"
+#include "tester/evidence/values/changes.h"
 
 namespace redeliver::tester {
 namespace {

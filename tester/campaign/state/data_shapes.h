@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "tester/history/write.h"
+#include "tester/evidence/write.h"
 
 namespace redeliver::tester {
 

@@ -4,8 +4,8 @@
 #include <fmt/ranges.h>
 
 #include "sim/ensure.h"
-#include "tester/endings/changes.h"
-#include "tester/process/not_testable.h"
+#include "tester/evidence/values/changes.h"
+#include "tester/world/process/not_testable.h"
 
 namespace redeliver::tester {
 

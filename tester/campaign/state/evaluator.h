@@ -5,8 +5,8 @@
 #include <string>
 
 #include "tester/campaign/coverage/coverage.h"
-#include "tester/flows/survey.h"
-#include "tester/trial/trial_context.h"
+#include "tester/trial/flows/survey.h"
+#include "tester/trial/state/trial_context.h"
 
 namespace redeliver::tester {
 

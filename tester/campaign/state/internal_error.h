@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "tester/history/plan.h"
-#include "tester/process/not_testable.h"
+#include "tester/evidence/plan.h"
+#include "tester/world/process/not_testable.h"
 
 /// An exception in redeliver's own code is one more way for a trial to end. The trial runs once
 /// more with fresh processes. If that fails too, the run ends with its findings and cannot pass.

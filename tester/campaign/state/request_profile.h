@@ -4,7 +4,7 @@
 #include <limits>
 
 #include "tester/campaign/state/data_shapes.h"
-#include "tester/history/record.h"
+#include "tester/evidence/record.h"
 
 namespace redeliver::tester {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "tester/endings/job_libraries.h"
+#include "tester/evidence/values/job_libraries.h"
 
 namespace redeliver::tester {
 namespace {

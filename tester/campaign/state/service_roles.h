@@ -1,6 +1,6 @@
 #pragma once
 
-#include "tester/trial/trial_context.h"
+#include "tester/trial/state/trial_context.h"
 
 namespace redeliver::tester {
 

@@ -10,7 +10,7 @@
 namespace redeliver::tester {
 
 /// The evidence on workers or on one operation of an application, to which all jobs add their
-/// trials.
+/// trials. So a late control can change an early verdict.
 class SharedEvidence {
 public:
     explicit SharedEvidence(Setup setup) : setup_(std::move(setup)) {}

@@ -8,7 +8,7 @@
 
 #include "sim/ensure.h"
 #include "tester/durations.h"
-#include "tester/history/plan.h"
+#include "tester/evidence/plan.h"
 
 namespace redeliver::tester {
 

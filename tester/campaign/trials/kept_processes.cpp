@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sim/ensure.h"
-#include "tester/endings/rules.h"
+#include "tester/evidence/excuses/rules.h"
 
 namespace redeliver::tester {
 

@@ -7,9 +7,9 @@
 
 #include "scenarios/json/printable.h"
 #include "sim/ensure.h"
-#include "tester/endings/questions.h"
-#include "tester/flows/other_operation.h"
-#include "tester/process/not_testable.h"
+#include "tester/evidence/excuses/questions.h"
+#include "tester/trial/flows/other_operation.h"
+#include "tester/world/process/not_testable.h"
 
 namespace redeliver::tester {
 namespace {

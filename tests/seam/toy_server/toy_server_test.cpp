@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "tester/campaign/run.h"
-#include "tester/history/server_faults.h"
-#include "tester/servers/http_stub.h"
+#include "tester/evidence/server_faults.h"
+#include "tester/world/servers/http_stub.h"
 #include "tests/seam/toy_server/toy_queue.h"
 #include "tests/source_root.h"
 
