@@ -18,7 +18,7 @@ namespace {
 StateSnapshot snapshot_of(Deployment& deployment, sim::StepNumber after, sim::Instant at) {
     StateSnapshot state{.after = after, .at = at};
     for (const model::Part* const part : deployment.parts()) part->tables(state.tables);
-    sim::World& world = deployment.world();
+    const sim::World& world = deployment.world();
     for (const model::Table& table : state.tables) {
         const auto node = world.find_node(table.node);
         state.clocks[table.node] =
