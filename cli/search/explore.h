@@ -8,6 +8,8 @@
 #include "cli/io/exit_code.h"
 #include "cli/io/format.h"
 #include "cli/io/streams.h"
+#include "cli/results/merge.h"
+#include "explore/explain/explain.h"
 #include "explore/search/priority.h"
 #include "explore/search/variants.h"
 
