@@ -129,16 +129,18 @@ std::string text_of(std::string_view Wording::*pattern, const StepContext& conte
 /// A repeated poll names what is missing, because no step shows a commit that never happened.
 std::string delivery_sentence(const StepContext& context) {
     const auto own = payload_of<Appended>(context.step);
+    std::string text = record_text(polled_sentence, context);
+    bool is_repeat = false;
     for (const sim::Step* step = context.recording.find(context.step.previous); step != nullptr;
          step = context.recording.find(step->previous)) {
         if (step->kind != Delivered::kind && step->kind != OffsetCommitted::kind) continue;
         const auto earlier = payload_of<Appended>(*step);
         if (earlier.partition != own.partition || earlier.offset != own.offset) continue;
-        if (step->kind == OffsetCommitted::kind) break;
-        return record_text(polled_sentence, context) +
-               ", again: the group has not committed that offset";
+        // Only an offset's first commit is a step, so nothing is known about those after a reset.
+        if (step->kind == OffsetCommitted::kind) return text;
+        is_repeat = true;
     }
-    return record_text(polled_sentence, context);
+    return is_repeat ? text + ", again: the group has not committed that offset" : text;
 }
 
 constexpr auto steps_of_kafka = [] {
