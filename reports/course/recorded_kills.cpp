@@ -56,15 +56,14 @@ public:
         std::vector<sim::StepNumber> pauses = {sim::no_step};
         for (const TraceStep& step : trace.steps) pauses.push_back(step.number);
         Json choices = Json::list();
-        const std::string system = print(explore::story_member(paused.scenario, "system"));
         const auto add = [&](const explore::Kill& kill) {
-            const auto [known, is_new] =
-                indexes_.emplace(std::pair(kill.result.fingerprint, system), indexes_.size());
-            if (is_new) packed_.add(pack(kill));
+            const std::size_t known = trials_.size();
+            const std::size_t trial = trials_.add(kill.trial, kill.result.fingerprint);
+            if (trial == known) packed_.add(pack(kill));
             choices.add(Json{{"node", kill.node},
                              {"last", position_of(trace, kill.last_shared)},
                              {"fault", position_of(trace, kill.last_fault)},
-                             {"trial", known->second}});
+                             {"trial", trial}});
             return bytes() + choices.text().size() <= most_bytes_;
         };
         if (!visit_kills(lesson_, paused, pauses, add)) return false;
@@ -74,7 +73,7 @@ public:
 
     RecordedKills result() const {
         return {{{"shared", shared_.list()}, {"trials", packed_}, {"choices", choices_}},
-                indexes_.size(),
+                trials_.size(),
                 broken_};
     }
 
@@ -124,8 +123,7 @@ private:
     std::size_t most_bytes_;
     /// The indexes of the lesson's trials that have kills. Several settings can share a trial.
     std::set<std::size_t> recorded_;
-    /// By fingerprint and `system`, as in `explore::TrialList`.
-    std::map<std::pair<std::uint64_t, std::string>, std::size_t> indexes_;
+    explore::TrialList trials_;
     std::set<std::string> broken_;
     SharedValues shared_;
     Json packed_ = Json::list();
