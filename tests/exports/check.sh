@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Lets parsers that others wrote read what `redeliver report` writes, and compares what they count with
-# the trace. `./dev exports` builds what this needs.
+# the trace. `./dev judge exports` builds what this needs.
 #
 #   check.sh REDELIVER [--short]
 #
