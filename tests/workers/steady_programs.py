@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from datetime import UTC, datetime
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
 
 import redis
 
@@ -84,12 +85,14 @@ def newsletter(planted=""):
     serve(handle)
 
 
-def two_writes(order):
+def two_writes(order, log):
     """Its known bug is a stop after the mark. If `mixed`, only the baselines write the mark second."""
 
     def handle(key):
         writes = [lambda: store.hset(f"marks:{key}", "due", "no"), lambda: store.sadd(f"seen:{key}", 1)]
-        is_baseline = int(key.rpartition("-")[2]) <= 3
+        with Path(log).open("a") as requests:
+            is_baseline = requests.tell() < 3
+            requests.write(".")
         for write in reversed(writes) if order == "mixed" and is_baseline else writes:
             write()
         call("/receipts", {"order": key}, {"Idempotency-Key": key})

@@ -51,10 +51,15 @@ class AcceptedFindings(WithAcceptFile):
         self.gives(1, ["operation POST /alerts/"], *web("newsletter", "operation"), *self.FLOW)
 
     def test_a_window_holds_if_threads_change_the_order_of_its_effects(self):
-        options = ("--request", f"{POST}/{{key}}", *only("killed-before", "killed-after"))
-        self.gives(1, [], *web("two_writes", "fixed"), *options)
+        log = self.folder / "requests"
+        log.touch()
+        kills = only("killed-before", "killed-after")
+        options = ("--request", f"{POST}/{{key}}", "--allow-path", str(log), *kills)
+        self.gives(1, [], *web("two_writes", "fixed", str(log)), *options)
         self.review_with_input(0, "y\n" * 5)
-        self.gives(0, ["no new violation"], *web("two_writes", "mixed"), *options)
+        log.write_text("")
+        output = self.gives(0, ["no new violation"], *web("two_writes", "mixed", str(log)), *options)
+        self.assertRegex(" ".join(output.split()), r"in order (?:(?!HSET).)* SADD seen.* HSET marks")
 
     def test_known_damage_under_another_fault_counts_only_if_it_comes_back(self):
         self.answer("finding LOST\n damage missing in POST /receipts\n fault failed POST /receipts in web")
