@@ -3,6 +3,7 @@
 # merely moved. What is older was written to other rules, and is left alone until someone rewrites it.
 #
 #   tests/lint/check.sh [--within MINUTES]
+#   tests/lint/check.sh --install            only installs the linters
 #
 # clang-tidy is slow, so it reads only the folders that you have changed. It starts none after MINUTES, and lists those.
 # The linters also read tests that were added after the second release. The type checkers do not, except for
@@ -40,7 +41,7 @@ install_python_tools() {
 
 install_node_tools() {
     cp "$here"/{package.json,package-lock.json,eslint.config.mjs} "$tools" &&
-        npm ci --prefix "$tools" --silent --no-audit --no-fund
+        npm ci --prefix "$tools" --loglevel error --no-audit --no-fund
 }
 
 # Prints the new files that match; those that are not yet added to git are not looked at.
@@ -98,11 +99,18 @@ check_types_of_designs() {
     done
 }
 
+[[ $# == 0 || $* == --install || ($# == 2 && $1 == --within) ]] ||
+    fail "found '$*', expected --within MINUTES, --install or nothing"
+
 mkdir -p "$tools"
+installed "$here/requirements.txt" install_python_tools
+installed "$here/package-lock.json" install_node_tools
 for commit in "$released" "$tests_linted_after"; do
     git cat-file -e "$commit^{commit}" 2>/dev/null || git fetch --quiet --depth 1 origin "$commit" ||
         fail "git has no commit $commit, so it cannot tell which files are new"
 done
+[[ $* != --install ]] || exit 0
+
 # Git no longer recognises some of the files that have moved from cli/ into its subfolders.
 mapfile -t moved < <(git ls-tree --name-only "$released:cli")
 mapfile -t cpp < <(new '*.cpp' '*.h' ':!tests' "${moved[@]/#/:!cli/*/}" && new_tests cpp h)
@@ -114,10 +122,6 @@ mapfile -t typed_javascript < <(new '*.js' '*.mjs' ':!tests' ':!packaging/npm' '
 mapfile -t javascript < <(new '*.js' '*.mjs' ':!tests' && new_tests js mjs)
 mapfile -t shell < <(new_shell_scripts)
 
-installed "$here/requirements.txt" install_python_tools
-[[ ${#javascript[@]} == 0 ]] || installed "$here/package-lock.json" install_node_tools
-
-[[ $# == 0 || ($# == 2 && $1 == --within) ]] || fail "found '$*', expected --within MINUTES or nothing"
 PYTHONPATH=tests/judges "$bin/python" -B "$here/tidy.py" "$bin/clang-tidy" "${2:-inf}" "${cpp[@]}" >"$tools/tidy.log" &
 tidy=$!
 judge ruff "$bin/ruff" check --quiet --config "$here/ruff.toml" -- "${python[@]}"
