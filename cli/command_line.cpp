@@ -191,7 +191,7 @@ ExitCode attempt(int argc, const char* const* argv, Streams& streams, FolderClai
         const ExitCode code = std::visit(CarryOut{streams, claim}, parse_arguments(argc, argv));
         streams.out.flush();
         return code;
-    } catch (const scenarios::Interrupted&) {
+    } catch (const explore::Interrupted&) {
         return Interruption::exit_code();
     } catch (const UsageError& error) {
         complaint = error.what();

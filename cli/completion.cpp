@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "cli/course/lesson_files.h"
-#include "cli/exercises/exercise.h"
 #include "cli/inputs/inputs.h"
 #include "cli/search/explore.h"
 #include "cli/syntax/shell_files.h"
+#include "exercises/exercise.h"
 #include "explore/bugs/hunters.h"
 #include "explore/bugs/planted_bug.h"
 #include "properties/checking/property.h"
@@ -140,8 +140,8 @@ private:
             for (const Strategy each : {Strategy::enumerate, Strategy::random, Strategy::swarm,
                                         Strategy::priority, Strategy::mutate, Strategy::exhaustive})
                 offer(cli::text(each));
-        if (command == "bench" && option == "--strategy") offer_names(scenarios::hunters());
-        if (command == "bench" && option == "--only") offer_names(scenarios::planted_bugs());
+        if (command == "bench" && option == "--strategy") offer_names(explore::hunters());
+        if (command == "bench" && option == "--only") offer_names(explore::planted_bugs());
         if (option == "lesson") offer_names(read_course({}).lessons);
         if (option == "lesson" || option == "--exercise") offer_names(exercises::all_exercises());
         if (option == "--language") offer_names(exercises::languages());

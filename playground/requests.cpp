@@ -98,7 +98,7 @@ Json error_json(const BadInput& error, const Source& source) {
 }
 
 Json settings_json(const scenarios::Scenario& story) {
-    return reports::json_list(scenarios::knobs_of(story), [](const scenarios::Knob& knob) {
+    return reports::json_list(explore::knobs_of(story), [](const explore::Knob& knob) {
         return Json{{"path", knob.path},
                     {"value", knob.value},
                     {"words", std::vector<std::string>(knob.words.begin(), knob.words.end())}};
@@ -117,13 +117,13 @@ Json check(const Source& source) {
         if (source.is_script()) {
             result.add("about", story.story);
             result.add("defaults", settings_json(story));
-            result.add("warnings", system_of(story).warnings());
+            result.add("warnings", outline_of(story).warnings);
             scenarios::apply_settings(story, source.settings);
             result.add("settings", settings_json(story));
         }
         Json promises = Json::list();
         for (const properties::PromiseInfo& each : system_of(story).promises())
-            if (expected_of(story, each.name) != scenarios::Expected::nothing)
+            if (explore::expected_of(story, each.name) != explore::Expected::nothing)
                 promises.add(each.promise);
         result.add("promises", promises);
         result.add("ignored", system_of(story).ignored_keys(story));

@@ -24,9 +24,9 @@ namespace redeliver::playground {
 
 namespace {
 
+using explore::Conclusion;
+using explore::Expected;
 using reports::Json;
-using scenarios::Conclusion;
-using scenarios::Expected;
 using scenarios::Scenario;
 
 /// Converts a TrialChoice to JSON. The seed is a string, because a JavaScript number has only 53
@@ -73,15 +73,15 @@ std::string replay_command(const OpenStory& open, const TrialChoice& choice) {
 
 struct Trial {
     scenarios::Case recorded;
-    scenarios::TrialResult result;
+    explore::TrialResult result;
 };
 
-Trial run_trial(scenarios::TrialRunner& runner, Scenario story, const TrialChoice& choice,
-                scenarios::Level level) {
+Trial run_trial(explore::TrialRunner& runner, Scenario story, const TrialChoice& choice,
+                explore::Level level) {
     scenarios::apply_settings(story, choice.settings);
     const scenarios::Plan plan = plan_of(runner, story, choice.seed);
-    scenarios::TrialResult result = runner.run(story, plan, choice.seed, level);
-    return {make_case(story, plan, choice.seed, result), std::move(result)};
+    explore::TrialResult result = runner.run(story, plan, choice.seed, level);
+    return {explore::make_case(story, plan, choice.seed, result), std::move(result)};
 }
 
 /// The script's line at which a step happens, or 0 if it has none or the trace omits the step.
@@ -113,17 +113,17 @@ Json places_json(const reports::Trace& trace) {
     return places;
 }
 
-Json unreached_json(const Scenario& story, const scenarios::Coverage& coverage) {
+Json unreached_json(const Scenario& story, const explore::Coverage& coverage) {
     return reports::json_list(
         unreached_points(story, coverage),
         [](const scenarios::CoveragePoint& point) { return Json(point.path); });
 }
 
-Json edit_json(const scenarios::Variation::Edit& edit) {
+Json edit_json(const explore::Variation::Edit& edit) {
     return {{"path", edit.path}, {"before", edit.before.value_or("")}, {"after", edit.after}};
 }
 
-Json fix_json(const scenarios::Variation& change) {
+Json fix_json(const explore::Variation& change) {
     return {{"is_proven", change.is_fix()},
             {"summary", reports::fix_summary(change)},
             {"proof", change.proof.is_finished ? reports::proof_text(change.proof) : ""},
@@ -132,7 +132,7 @@ Json fix_json(const scenarios::Variation& change) {
             {"set", change.settings()}};
 }
 
-Json rejection_json(const scenarios::Rejection& rejection) {
+Json rejection_json(const explore::Rejection& rejection) {
     return reports::rejection_text(rejection);
 }
 
@@ -141,21 +141,21 @@ Json rejection_json(const scenarios::Rejection& rejection) {
 Json run_seeds(const OpenStory& open, const Progress& progress) {
     const Scenario& story = open.story;
     std::uint64_t begun = 0;
-    const auto attend = [&](const scenarios::Whereabouts& trial) {
+    const auto attend = [&](const explore::Whereabouts& trial) {
         if (trial.at == sim::Instant{})
             progress(std::min<std::uint64_t>(begun++, story.seeds), story.seeds);
     };
-    const scenarios::StoryResult result =
-        run_story(story, {.seeds = story.seeds, .attend = attend});
-    const auto first = [](const scenarios::PromiseResult& promise) {
+    const explore::StoryResult result =
+        explore::run_story(story, {.seeds = story.seeds, .attend = attend});
+    const auto first = [](const explore::PromiseResult& promise) {
         return TrialChoice{promise.first_violating_seed.value()};
     };
     const Conclusion outcome = result.as_expected() ? Conclusion::as_expected
                                : result.is_wrong()  ? Conclusion::wrong
                                                     : Conclusion::inconclusive;
     std::vector<std::string> remarks;
-    for (const scenarios::SurpriseReport& surprise : result.surprises)
-        if (surprise.what != scenarios::Surprise::promise_broken)
+    for (const explore::SurpriseReport& surprise : result.surprises)
+        if (surprise.what != explore::Surprise::promise_broken)
             remarks.push_back(reports::sentence(surprise, result, nullptr));
     const std::string tried =
         result.faults == 0
@@ -181,19 +181,18 @@ Json prove(const OpenStory& open, std::vector<scenarios::FaultVariant> kinds,
     kinds.erase(std::ranges::unique(kinds).begin(), kinds.end());
     for (const scenarios::FaultVariant kind : kinds)
         command += fmt::format(" --only {}", scenarios::info_of(kind).name);
-    const auto choice =
-        kinds.empty() ? scenarios::FaultChoice::all : scenarios::FaultChoice::narrowed;
-    const auto strategy = scenarios::enumerate(
-        story, {.variants = std::move(kinds), .stops_at_broken_baseline = true});
+    const auto choice = kinds.empty() ? explore::FaultChoice::all : explore::FaultChoice::narrowed;
+    const auto strategy =
+        explore::enumerate(story, {.variants = std::move(kinds), .stops_at_broken_baseline = true});
     const std::uint64_t total = strategy->scope().singles + strategy->scope().overlaps.value_or(0);
     std::uint64_t begun = 0;
-    const auto attend = [&](const scenarios::Whereabouts& trial) {
+    const auto attend = [&](const explore::Whereabouts& trial) {
         if (trial.at == sim::Instant{}) progress(std::min(begun++, total), total);
     };
-    const scenarios::Exploration result = scenarios::explore(story, *strategy, {.attend = attend});
+    const explore::Exploration result = explore::explore(story, *strategy, {.attend = attend});
     const reports::Explored explored{story, "enumerate", result, 0, choice};
-    const auto first = [&](const scenarios::ExploredPromise& promise) {
-        const scenarios::Finding& finding = promise.first.value();
+    const auto first = [&](const explore::ExploredPromise& promise) {
+        const explore::Finding& finding = promise.first.value();
         return TrialChoice{finding.seed, settings_to_replay(finding, story, *strategy)};
     };
     std::vector<std::string> tried;
@@ -210,13 +209,13 @@ Json prove(const OpenStory& open, std::vector<scenarios::FaultVariant> kinds,
             {"remarks", is_explained ? Json::list() : Json(explored.judgement.sentences)},
             {"notes", explored.judgement.notes},
             {"unreached", unreached_json(story, result.coverage)},
-            {"has_all_faults", choice == scenarios::FaultChoice::all},
+            {"has_all_faults", choice == explore::FaultChoice::all},
             {"promises", promises_json(story, result.promises, first)},
             {"command", command}};
 }
 
 Json crash_trial(const Scenario& story, const std::string& path, std::string_view side) {
-    const scenarios::BaseTrial base(story, 1);
+    const explore::BaseTrial base(story, 1);
     for (const auto& [message, positions] : base.recording().positions) {
         // A pinned fault's `occurrence` counts all steps of the handler that have the same text, so
         // count them the same way here.
@@ -240,9 +239,9 @@ Json crash_trial(const Scenario& story, const std::string& path, std::string_vie
 }
 
 Json replay(const OpenStory& open, const TrialChoice& choice) {
-    scenarios::TrialRunner runner;
-    const Trial trial = run_trial(runner, open.story, choice, scenarios::Level::everything);
-    const auto no_tables = [](sim::StepNumber, sim::StepNumber, const scenarios::StateVisitor&) {};
+    explore::TrialRunner runner;
+    const Trial trial = run_trial(runner, open.story, choice, explore::Level::everything);
+    const auto no_tables = [](sim::StepNumber, sim::StepNumber, const explore::StateVisitor&) {};
     const reports::Trace trace =
         reports::trace_of({trial.recorded.scenario, trial.recorded.plan, choice.seed, trial.result},
                           no_tables, {}, {.most = 1});
@@ -259,18 +258,18 @@ Json replay(const OpenStory& open, const TrialChoice& choice) {
 Json explain(const OpenStory& open, const TrialChoice& choice,
              const std::optional<std::string>& promise, bool gives_hints,
              const Progress& progress) {
-    scenarios::TrialRunner runner;
+    explore::TrialRunner runner;
     std::uint64_t begun = 0;
-    runner.attend([&](const scenarios::Whereabouts&) { progress(begun++, 0); });
+    runner.attend([&](const explore::Whereabouts&) { progress(begun++, 0); });
     const scenarios::Case recorded =
-        run_trial(runner, open.story, choice, scenarios::Level::ledger).recorded;
-    const auto hints = gives_hints ? scenarios::Hints::given : scenarios::Hints::hidden;
+        run_trial(runner, open.story, choice, explore::Level::ledger).recorded;
+    const auto hints = gives_hints ? explore::Hints::given : explore::Hints::hidden;
     auto explained = promise ? explore::explain_briefly(runner, recorded, *promise, explore::brief,
                                                         hints, &open.story)
                              : std::nullopt;
     if (!explained) {
         const reports::Trace trace = reports::traced_case(
-            runner, recorded, {}, replay_command(open, choice), scenarios::Hints::hidden);
+            runner, recorded, {}, replay_command(open, choice), explore::Hints::hidden);
         return {{"page", html(trace)}, {"fixes", Json::list()}};
     }
     explained->file = "shrunk.json";
@@ -282,7 +281,7 @@ Json explain(const OpenStory& open, const TrialChoice& choice,
         {"places", places_json(trace)},
         {"needs_fault", !trace.faults.empty()},
         {"shrunk", write_case(explained->shrunk.best)},
-        {"is_complete", explained->explanation.extent == scenarios::Explanation::Extent::complete},
+        {"is_complete", explained->explanation.extent == explore::Explanation::Extent::complete},
         {"fixes", reports::json_list(explained->explanation.suggestions(), fix_json)},
         {"rejected", reports::json_list(explained->explanation.rejected, rejection_json)}};
 }

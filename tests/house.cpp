@@ -23,8 +23,11 @@ const std::map<std::string, Folders, std::less<>> below = {
     {"bridge", {"sim", "model"}},
     {"tester", {"sim", "model", "scenarios", "bridge"}},
     {"reports", {"sim", "model", "properties", "scenarios", "explore", "tester"}},
+    {"exercises", {"sim", "model", "properties", "scenarios", "explore", "tester", "reports"}},
     {"playground", {"sim", "model", "properties", "scenarios", "explore", "reports"}},
-    {"cli", {"sim", "model", "properties", "scenarios", "explore", "bridge", "tester", "reports"}},
+    {"cli",
+     {"sim", "model", "properties", "scenarios", "explore", "bridge", "tester", "reports",
+      "exercises"}},
 };
 
 std::string_view first_folder(std::string_view path) {

@@ -16,8 +16,9 @@ using testing::Contains;
 using testing::Field;
 using testing::IsEmpty;
 
-const std::vector<std::string> layers = {"sim",    "model",  "properties", "scenarios",  "explore",
-                                         "bridge", "tester", "reports",    "playground", "cli"};
+const std::vector<std::string> layers = {"sim",       "model",      "properties", "scenarios",
+                                         "explore",   "bridge",     "tester",     "reports",
+                                         "exercises", "playground", "cli"};
 
 std::vector<SourceFile> sources() {
     auto folders = layers;

@@ -4,12 +4,12 @@
 #include <fmt/ranges.h>
 
 #include "cli/course/lesson_files.h"
-#include "cli/exercises/exercise.h"
-#include "cli/exercises/handout.h"
-#include "cli/exercises/story_check.h"
 #include "cli/inputs/inputs.h"
 #include "cli/io/errors.h"
 #include "cli/io/files.h"
+#include "exercises/exercise.h"
+#include "exercises/handout.h"
+#include "exercises/story_check.h"
 #include "reports/text/markup.h"
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/format/codec.h"
@@ -38,7 +38,7 @@ std::string lesson_story(const explore::Lesson& lesson) {
         is_file(argument) ? write_scenario(story) : scenarios::find_story_text(argument).value();
     std::string text =
         scenarios::text_to_edit(scenarios::text_with_settings(written, lesson.settings));
-    if (!system_of(story).handler_steps().empty()) return text;
+    if (!outline_of(story).handler_steps.empty()) return text;
     return scenarios::text_with_settings(text, {"expect.holds=" + Json(lesson.promises).text()});
 }
 

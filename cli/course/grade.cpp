@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "cli/exercises/class_table.h"
-#include "cli/exercises/handout.h"
-#include "cli/exercises/worker_check.h"
 #include "cli/io/errors.h"
 #include "cli/io/files.h"
 #include "cli/io/interruption.h"
+#include "exercises/class_table.h"
+#include "exercises/handout.h"
+#include "exercises/worker_check.h"
 #include "explore/trial/trial.h"
 #include "reports/text/words.h"
 #include "scenarios/json/nearest.h"
@@ -197,7 +197,7 @@ ExitCode grade(const GradeOptions& options, Streams& streams) try {
             streams.out.flush();
             students.push_back(std::move(student));
         }
-    } catch (const scenarios::Interrupted&) {
+    } catch (const explore::Interrupted&) {
         streams.err.print(fmt::format("redeliver: interrupted after {} of {}\n", students.size(),
                                       reports::counted(options.folders.size(), "folder")));
         streams.err.flush();

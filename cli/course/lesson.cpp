@@ -13,12 +13,12 @@
 #include "cli/course/course_playground.h"
 #include "cli/course/grade.h"
 #include "cli/course/lesson_files.h"
-#include "cli/exercises/exercise.h"
-#include "cli/exercises/handout.h"
 #include "cli/inputs/inputs.h"
 #include "cli/io/errors.h"
 #include "cli/io/files.h"
 #include "cli/io/own_files.h"
+#include "exercises/exercise.h"
+#include "exercises/handout.h"
 #include "reports/course/lesson_text.h"
 #include "reports/course/trial_picture.h"
 #include "reports/text/columns.h"
@@ -62,7 +62,7 @@ std::optional<explore::LessonTrials> checked_trials(const explore::Lesson& lesso
 /// entry: its error is reported when that lesson runs, and must not stop the others.
 std::vector<reports::LessonCode> code_of_lessons(const reports::Course& course) {
     std::vector<reports::LessonCode> all;
-    scenarios::TrialRunner runner;
+    explore::TrialRunner runner;
     for (const explore::Lesson& lesson : course.lessons) {
         try {
             const explore::LessonTrial trial = watched_trial(lesson, story_finder(lesson));

@@ -198,8 +198,8 @@ Input read_input(const std::string& argument) {
 
 Selected selected_case(const std::string& argument, scenarios::Case recorded) {
     const std::uint64_t seed = recorded.seed;
-    const bool breaks_in_all = strikes_always(recorded.scenario);
-    Scenario trial = standing_alone(std::move(recorded)).scenario;
+    const bool breaks_in_all = explore::strikes_always(recorded.scenario);
+    Scenario trial = explore::standing_alone(std::move(recorded)).scenario;
     // What breaks in some seeds need not break in this one.
     if (!breaks_in_all) trial.expect.breaks.clear();
     return {argument, std::move(trial), seed};

@@ -55,7 +55,7 @@ Interruption::~Interruption() {
 bool Interruption::has_come() { return signal_come != 0; }
 
 void Interruption::check() {
-    if (has_come()) throw scenarios::Interrupted();
+    if (has_come()) throw explore::Interrupted();
 }
 
 ExitCode Interruption::exit_code() {

@@ -18,7 +18,7 @@ public:
 
     /// Whether any instance has caught a signal since the process began.
     static bool has_come();
-    /// Throws scenarios::Interrupted if a signal has arrived. Call it regularly while trials run.
+    /// Throws explore::Interrupted if a signal has arrived. Call it regularly while trials run.
     static void check();
     /// Returns 128 plus the number of the signal that arrived.
     static ExitCode exit_code();

@@ -97,7 +97,7 @@ void Progress::update(std::uint64_t done_of_story) {
     if (is_due()) show(text());
 }
 
-void Progress::attend(const scenarios::Whereabouts& trial) {
+void Progress::attend(const explore::Whereabouts& trial) {
     if (watched_ == Watched::no) return;
     const std::lock_guard lock(mutex_);
     const auto now = Clock::now();
@@ -126,12 +126,12 @@ void Progress::end(std::uint64_t trials_of_story) {
     out_.flush();
 }
 
-WatchedTrial::WatchedTrial(scenarios::TrialRunner& runner, std::string_view what, Streams& streams)
+WatchedTrial::WatchedTrial(explore::TrialRunner& runner, std::string_view what, Streams& streams)
     : runner_(runner),
       progress_(streams.err_is_terminal ? Progress::Watched::yes : Progress::Watched::no, 1,
                 streams.err_look, streams.err) {
     progress_.begin(what);
-    runner_.attend([this](const scenarios::Whereabouts& trial) { progress_.attend(trial); });
+    runner_.attend([this](const explore::Whereabouts& trial) { progress_.attend(trial); });
 }
 
 WatchedTrial::~WatchedTrial() {

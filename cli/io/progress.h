@@ -31,7 +31,7 @@ public:
     void begin(std::string_view story);
     void update(std::uint64_t done_of_story);
     /// How far a trial is, which is shown once it takes long. From any thread.
-    void attend(const scenarios::Whereabouts& trial);
+    void attend(const explore::Whereabouts& trial);
     /// Something else than trials is going on, and may go on for about so many seconds. The first
     /// call is shown at once: the line before it is no longer true.
     void explain(std::string_view story, std::chrono::duration<double> left);
@@ -44,7 +44,7 @@ private:
     struct UnderWay {
         Clock::time_point began;
         Clock::time_point told;
-        scenarios::Whereabouts where;
+        explore::Whereabouts where;
     };
 
     bool is_due();
@@ -69,13 +69,13 @@ private:
 /// While one lives, whoever watches sees where a trial of this runner is that takes long.
 class WatchedTrial {
 public:
-    WatchedTrial(scenarios::TrialRunner& runner, std::string_view what, Streams& streams);
+    WatchedTrial(explore::TrialRunner& runner, std::string_view what, Streams& streams);
     ~WatchedTrial();
     WatchedTrial(const WatchedTrial&) = delete;
     WatchedTrial& operator=(const WatchedTrial&) = delete;
 
 private:
-    scenarios::TrialRunner& runner_;
+    explore::TrialRunner& runner_;
     Progress progress_;
 };
 

@@ -142,7 +142,7 @@ void write_all(int descriptor, std::string_view text) {
     listen_to_trials(
         [&](const scenarios::Scenario& scenario, const scenarios::Plan& plan, std::uint64_t seed) {
             if (++trials < number) return;
-            board->wanted.write(write_case(make_case(scenario, plan, seed, {})));
+            board->wanted.write(write_case(explore::make_case(scenario, plan, seed, {})));
             std::_Exit(0);
         });
     work();

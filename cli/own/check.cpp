@@ -36,13 +36,13 @@ namespace redeliver {
 
 namespace {
 
+using explore::Level;
+using explore::TrialResult;
+using explore::TrialRunner;
 using properties::Holds;
 using scenarios::Case;
-using scenarios::Level;
 using scenarios::Plan;
 using scenarios::Scenario;
-using scenarios::TrialResult;
-using scenarios::TrialRunner;
 
 /// The text has no colours or Unicode, because it ends up in logs and in XML.
 const reports::Look plain = {.charset = reports::Charset::ascii, .width = 110};
@@ -70,7 +70,7 @@ public:
             if (each.verdict.holds == Holds::vacuous)
                 why_not_[std::string(each.name)] = each.verdict.evidence;
             if (each.verdict.holds == Holds::violated) {
-                found_ = Found{make_case(calm_story(), calm_plan(), 1, first),
+                found_ = Found{explore::make_case(calm_story(), calm_plan(), 1, first),
                                std::string(each.name), "without any fault"};
                 return {};
             }
@@ -88,44 +88,44 @@ public:
     }
 
     void seeds(std::uint64_t count) {
-        const scenarios::StoryResult result = run_story(story_, {.seeds = count});
+        const explore::StoryResult result = explore::run_story(story_, {.seeds = count});
         has_faults_ = result.faults > 0;
         if (has_faults_ && result.faults_struck == 0) trouble_ = "no fault fired in any seed";
-        for (const scenarios::SurpriseReport& each : result.surprises)
-            if (each.what == scenarios::Surprise::trial_inconclusive)
+        for (const explore::SurpriseReport& each : result.surprises)
+            if (each.what == explore::Surprise::trial_inconclusive)
                 trouble_ = fmt::format("seed {} never becomes idle", each.seed.value_or(1));
-        for (const scenarios::PromiseResult& promise : result.promises) {
+        for (const explore::PromiseResult& promise : result.promises) {
             if (promise.tested > 0) tested_.emplace_back(promise.name);
             if (found_ || promise.violated == 0) continue;
             const std::uint64_t seed = promise.first_violating_seed.value();
             const Plan plan = plan_of(runner_, story_, seed);
-            found_ = Found{
-                make_case(story_, plan, seed, runner_.run(story_, plan, seed, Level::everything)),
-                std::string(promise.name),
-                fmt::format("{} of {} seeds break it", promise.violated, result.seeds)};
+            found_ = Found{explore::make_case(story_, plan, seed,
+                                              runner_.run(story_, plan, seed, Level::everything)),
+                           std::string(promise.name),
+                           fmt::format("{} of {} seeds break it", promise.violated, result.seeds)};
         }
     }
 
     /// Tries every single fault at every step, or every pair if `at_once` is 2.
     void faults(const std::vector<scenarios::FaultVariant>& variants, std::uint32_t at_once) {
         const auto strategy =
-            scenarios::enumerate(story_, {.faults = at_once, .seed = 1, .variants = variants});
-        const scenarios::Exploration all = scenarios::explore(story_, *strategy, {});
+            explore::enumerate(story_, {.faults = at_once, .seed = 1, .variants = variants});
+        const explore::Exploration all = explore::explore(story_, *strategy, {});
         const std::string tried = fmt::format("{} {}", reports::grouped(all.tried),
                                               at_once == 1 ? "single faults" : "faults and pairs");
         if (all.inconclusive > 0)
             trouble_ = fmt::format("under {} of {}, the trial never becomes idle",
                                    reports::grouped(all.inconclusive), tried);
-        for (const scenarios::ExploredPromise& promise : all.promises) {
+        for (const explore::ExploredPromise& promise : all.promises) {
             if (promise.tested > 0) tested_.emplace_back(promise.name);
             if (!promise.first) continue;
             // If an earlier trial has violated the same promise with several faults, use this trial
             // instead. It has at most two faults, so there is little to shrink.
             const bool is_simpler = !found_ || found_->promise == promise.name;
             if (!is_simpler || (found_ && found_->broken.plan.faults.size() <= 1)) continue;
-            const scenarios::Finding& first = *promise.first;
+            const explore::Finding& first = *promise.first;
             found_ = Found{
-                make_case(
+                explore::make_case(
                     strategy->scenario(), first.plan, first.seed,
                     runner_.run(strategy->scenario(), first.plan, first.seed, Level::everything)),
                 std::string(promise.name),
@@ -150,10 +150,10 @@ public:
     /// Why a pass would prove too little: no fault has fired, or a trial has no verdict.
     const std::optional<std::string>& trouble() const { return trouble_; }
 
-    std::string tell(scenarios::Simplify simplify) {
+    std::string tell(explore::Simplify simplify) {
         const std::string& promise = found_->promise;
         auto explained = explore::explain_briefly(runner_, found_->broken, promise, explore::brief,
-                                                  scenarios::Hints::given, nullptr, simplify);
+                                                  explore::Hints::given, nullptr, simplify);
         if (!explained) return promise + " broke, but the failure could not be reproduced";
         const scenarios::PromiseVerdict& broken = explained->broken();
         std::string text = fmt::format("{}: {} {} (step {}, {}); {}; {}\n", promise,
@@ -166,10 +166,10 @@ public:
         text += reports::sentence_lines(
             reports::sentences(reports::trial_of(*explained), broken, explained->explanation),
             "  why     ", 20, plain);
-        for (const scenarios::Variation& each : explained->explanation.suggestions())
+        for (const explore::Variation& each : explained->explanation.suggestions())
             text +=
                 fmt::format("  {:7} {}\n", reports::fix_label(each), reports::fix_summary(each));
-        for (const scenarios::Rejection& each : explained->explanation.rejected)
+        for (const explore::Rejection& each : explained->explanation.rejected)
             text += fmt::format("  no fix  {}\n", reports::rejection_text(each));
         return text + keep(*explained);
     }
@@ -197,7 +197,7 @@ private:
         const reports::Trace trace = reports::traced_case(
             runner_, explained.shrunk.best,
             reports::WhyBroken{explained.shrunk.breakage.promise, explained.explanation}, replay,
-            scenarios::Hints::given);
+            explore::Hints::given);
         cli::write_file(std::filesystem::absolute(page), html(trace));
         return fmt::format("  replay  {}\n  page    {}", replay, page);
     }
@@ -218,7 +218,7 @@ private:
 scenarios::FaultVariant variant_named(const std::string& name, const Scenario& story,
                                       std::string_view said_to) {
     std::vector<std::string_view> names;
-    for (const scenarios::FaultVariant each : variants_of(system_of(story))) {
+    for (const scenarios::FaultVariant each : explore::variants_of(system_of(story))) {
         names.push_back(scenarios::info_of(each).name);
         if (names.back() == name) return each;
     }
@@ -328,7 +328,7 @@ CheckResult Check::run_here(const Scenario& story) const try {
     Trying trying(story, name_.empty() ? name : name_, replay_.empty() ? name : replay_);
     if (const auto trouble = trying.calm()) return fails(name + ": " + *trouble);
     if (!trying.found() && seeds_ > 0) trying.seeds(seeds_);
-    std::vector<scenarios::FaultVariant> variants = variants_of(story);
+    std::vector<scenarios::FaultVariant> variants = explore::variants_of(story);
     std::vector<scenarios::FaultVariant> in_pairs;
     in_pairs.reserve(pairs_.size());
     for (const std::string& fault : pairs_) {
@@ -345,8 +345,8 @@ CheckResult Check::run_here(const Scenario& story) const try {
         return fails(name + ": " + *trouble);
     if (trying.found())
         return fails(trying.tell(left_out_.empty() && pairs_.empty()
-                                     ? scenarios::Simplify::kinds_of_faults
-                                     : scenarios::Simplify::plan_only));
+                                     ? explore::Simplify::kinds_of_faults
+                                     : explore::Simplify::plan_only));
     if (trying.trouble()) return fails(name + ": " + *trying.trouble());
     if (const auto trouble = trying.never_tested()) return fails(name + ": " + *trouble);
     if (!trying.has_faults() && !tries_singles_ && in_pairs.empty())

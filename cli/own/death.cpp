@@ -19,8 +19,8 @@ namespace redeliver::own {
 
 namespace {
 
+using explore::MoveKind;
 using scenarios::Case;
-using scenarios::MoveKind;
 
 /// The most candidates to try while shrinking a case. Each costs a fork and a trial.
 constexpr int most_tries = 100;
@@ -29,8 +29,8 @@ SubprocessResult run_once(const Case& dying) {
     return run_in_subprocess(
         [&] {
             const Watchdog watchdog;
-            scenarios::TrialRunner runner;
-            runner.run(dying.scenario, dying.plan, dying.seed, scenarios::Level::ledger);
+            explore::TrialRunner runner;
+            runner.run(dying.scenario, dying.plan, dying.seed, explore::Level::ledger);
             return std::string("lived");
         },
         {});
@@ -55,7 +55,7 @@ Case least_of(const Case& dying, const Death& death) {
     const auto get_smaller = [&] {
         for (const MoveKind kind :
              {MoveKind::keep_few, MoveKind::drop_fault, MoveKind::drop_message})
-            for (const scenarios::Move& move : moves_of(best, kind)) {
+            for (const explore::Move& move : moves_of(best, kind)) {
                 if (tries-- == 0) return false;
                 Case candidate = best;
                 move.make(candidate);

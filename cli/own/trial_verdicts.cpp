@@ -18,9 +18,9 @@ namespace redeliver {
 TrialVerdicts Check::run_seed(std::uint64_t seed) const try {
     scenarios::Scenario story = kind_.story().value();
     scenarios::apply_settings(story, settings_);
-    scenarios::TrialRunner runner;
-    const scenarios::TrialResult result =
-        runner.run(story, plan_of(runner, story, seed), seed, scenarios::Level::everything);
+    explore::TrialRunner runner;
+    const explore::TrialResult result =
+        runner.run(story, plan_of(runner, story, seed), seed, explore::Level::everything);
 
     TrialVerdicts verdicts;
     verdicts.seed_ = seed;

@@ -235,7 +235,7 @@ std::optional<std::uint64_t> JournalFile::next_block(std::uint64_t story) const 
 }
 
 void JournalFile::read(std::uint64_t story,
-                       const std::function<void(scenarios::JournalEntry&)>& add) const {
+                       const std::function<void(explore::JournalEntry&)>& add) const {
     const auto found = stories_.find(story);
     if (found == stories_.end()) return;
     std::ifstream file(path_, std::ios::binary);
@@ -243,15 +243,15 @@ void JournalFile::read(std::uint64_t story,
     try {
         std::string line;
         for (std::uint64_t done = 0; done < found->second.lines; ++done) {
-            if (!std::getline(file, line)) throw scenarios::BadJournalEntry();
+            if (!std::getline(file, line)) throw explore::BadJournalEntry();
             std::vector<std::uint64_t> numbers = numbers_in(checked_part(line));
             if (std::ssize(numbers) < entry_prefix || numbers[0] != story)
-                throw scenarios::BadJournalEntry();
+                throw explore::BadJournalEntry();
             numbers.erase(numbers.begin(), numbers.begin() + entry_prefix);
-            scenarios::JournalEntry entry(std::move(numbers));
+            explore::JournalEntry entry(std::move(numbers));
             add(entry);
         }
-    } catch (const scenarios::BadJournalEntry& error) {
+    } catch (const explore::BadJournalEntry& error) {
         throw UsageError(fmt::format("{}: {}; remove it, and run that shard again", path_.string(),
                                      error.what()));
     }
@@ -265,7 +265,7 @@ bool JournalFile::is_due() const {
     return now - written_ >= std::clamp<Clock::duration>((now - opened_) / 100, 200ms, 60s);
 }
 
-void JournalFile::append(std::uint64_t story, const scenarios::JournalEntry& entry,
+void JournalFile::append(std::uint64_t story, const explore::JournalEntry& entry,
                          std::uint64_t next_block) {
     const auto taken = std::chrono::floor<std::chrono::milliseconds>(Clock::now() - written_);
     written_ += taken;

@@ -66,11 +66,10 @@ public:
     /// The block of trials at which `story` resumes, or nullopt if it has no entry yet. Stories are
     /// numbered from 0, in the order in which they run.
     std::optional<std::uint64_t> next_block(std::uint64_t story) const;
-    void read(std::uint64_t story, const std::function<void(scenarios::JournalEntry&)>& add) const;
+    void read(std::uint64_t story, const std::function<void(explore::JournalEntry&)>& add) const;
 
     bool is_due() const;
-    void append(std::uint64_t story, const scenarios::JournalEntry& entry,
-                std::uint64_t next_block);
+    void append(std::uint64_t story, const explore::JournalEntry& entry, std::uint64_t next_block);
     void complete();
 
 private:

@@ -93,11 +93,11 @@ double Merge::seconds() const {
     return sum;
 }
 
-void Merge::Story::read(const std::function<void(scenarios::JournalEntry&)>& add) {
+void Merge::Story::read(const std::function<void(explore::JournalEntry&)>& add) {
     for (const JournalFile& file : merge_.files_) file.read(story_, add);
 }
 
-void Merge::Story::append(const scenarios::JournalEntry& /*entry*/, std::uint64_t /*next_block*/) {
+void Merge::Story::append(const explore::JournalEntry& /*entry*/, std::uint64_t /*next_block*/) {
     sim::ensure(false, "a merge counts no trials of its own");
 }
 

@@ -46,15 +46,15 @@ public:
     double seconds() const;
 
     /// The entries of one story in all journals.
-    class Story final : public scenarios::Journal {
+    class Story final : public explore::Journal {
     public:
         Story(const Merge& merge, std::uint64_t story) : merge_(merge), story_(story) {}
 
         std::uint64_t next_block() const override { return no_block; }
         std::uint64_t stride() const override { return 1; }
-        void read(const std::function<void(scenarios::JournalEntry&)>& add) override;
+        void read(const std::function<void(explore::JournalEntry&)>& add) override;
         bool is_due() const override { return false; }
-        void append(const scenarios::JournalEntry& entry, std::uint64_t next_block) override;
+        void append(const explore::JournalEntry& entry, std::uint64_t next_block) override;
 
     private:
         const Merge& merge_;

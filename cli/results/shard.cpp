@@ -74,7 +74,7 @@ JournalHeader with_stories(JournalHeader header, std::span<const Selected> stori
         // Include the fingerprint of one trial. The user's code may be in a shared library, which
         // the checksum of the executable does not cover.
         if (!scenarios::user_systems().empty())
-            text += std::to_string(run_story(story.scenario, {.seeds = 1}).fingerprint);
+            text += std::to_string(explore::run_story(story.scenario, {.seeds = 1}).fingerprint);
         checksum = checksum_of(text, checksum);
     }
     header.build = journal_build();

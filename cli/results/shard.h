@@ -35,17 +35,17 @@ void tell_of_shard_start(std::uint64_t shard, std::uint64_t shards, const std::s
 JournalHeader with_stories(JournalHeader header, std::span<const Selected> stories);
 
 /// Reads and appends one story's trial results in the shard's journal file.
-class ShardJournal final : public scenarios::Journal {
+class ShardJournal final : public explore::Journal {
 public:
     ShardJournal(JournalFile& file, std::uint64_t story) : file_(file), story_(story) {}
 
     std::uint64_t next_block() const override;
     std::uint64_t stride() const override { return file_.header().shards; }
-    void read(const std::function<void(scenarios::JournalEntry&)>& add) override {
+    void read(const std::function<void(explore::JournalEntry&)>& add) override {
         file_.read(story_, add);
     }
     bool is_due() const override { return file_.is_due(); }
-    void append(const scenarios::JournalEntry& entry, std::uint64_t next_block) override {
+    void append(const explore::JournalEntry& entry, std::uint64_t next_block) override {
         file_.append(story_, entry, next_block);
     }
 

@@ -15,22 +15,20 @@ namespace redeliver::cli {
 
 namespace {
 
-using scenarios::BugBench;
-using scenarios::BugResult;
+using explore::BugBench;
+using explore::BugResult;
 
-scenarios::BugBenchOptions asked_for(const BenchOptions& options) {
-    scenarios::BugBenchOptions asked{.bugs = options.bugs,
-                                     .hunters = options.hunters,
-                                     .repeats = options.repeats,
-                                     .trials = options.trials,
-                                     .first_seed = options.seed,
-                                     .jobs = options.jobs};
+explore::BugBenchOptions asked_for(const BenchOptions& options) {
+    explore::BugBenchOptions asked{.bugs = options.bugs,
+                                   .hunters = options.hunters,
+                                   .repeats = options.repeats,
+                                   .trials = options.trials,
+                                   .first_seed = options.seed,
+                                   .jobs = options.jobs};
     if (asked.bugs.empty())
-        for (const scenarios::PlantedBug& bug : scenarios::planted_bugs())
-            asked.bugs.push_back(&bug);
+        for (const explore::PlantedBug& bug : explore::planted_bugs()) asked.bugs.push_back(&bug);
     if (asked.hunters.empty())
-        for (const scenarios::Hunter& hunter : scenarios::hunters())
-            asked.hunters.push_back(&hunter);
+        for (const explore::Hunter& hunter : explore::hunters()) asked.hunters.push_back(&hunter);
     return asked;
 }
 
@@ -48,7 +46,7 @@ std::string answer(const BugBench& result, BenchOptions::Format format, const re
 BugBench hunt_bugs(const BenchOptions& options, Streams& streams) {
     const auto watched = streams.err_is_terminal ? Progress::Watched::yes : Progress::Watched::no;
     Progress progress(watched, 0, streams.err_look, streams.err);
-    scenarios::BugBenchOptions asked = asked_for(options);
+    explore::BugBenchOptions asked = asked_for(options);
     asked.progress = [&](std::size_t done, std::size_t all) {
         progress.begin(fmt::format("{} of {} searches", done, all));
         progress.update(done);
@@ -64,7 +62,7 @@ void keep_bugs(const std::filesystem::path& folder, const BugBench& bench,
     write_output(folder / "report.html", reports::bug_bench_page(bench, command));
     for (const BugResult& result : bench.bugs)
         // Whoever found it.
-        if (const scenarios::SmallCase* const smallest = reports::smallest_case(result))
+        if (const explore::SmallCase* const smallest = reports::smallest_case(result))
             write_output(folder / result.bug->name / "case.json",
                          scenarios::write_case(smallest->best));
 }

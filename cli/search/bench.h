@@ -19,9 +19,9 @@ struct BenchOptions {
     enum class Format : std::uint8_t { text, json, markdown };
 
     /// Of `--only`; none is all.
-    std::vector<const scenarios::PlantedBug*> bugs = {};
+    std::vector<const explore::PlantedBug*> bugs = {};
     /// Of `--strategy`; none is all.
-    std::vector<const scenarios::Hunter*> hunters = {};
+    std::vector<const explore::Hunter*> hunters = {};
     std::uint32_t repeats = 20;
     std::uint64_t trials = 10'000;
     std::uint64_t seed = 1;
@@ -32,11 +32,11 @@ struct BenchOptions {
 };
 
 /// Lets strategies hunt planted bugs, and shows how far they are.
-scenarios::BugBench hunt_bugs(const BenchOptions& options, Streams& streams);
+explore::BugBench hunt_bugs(const BenchOptions& options, Streams& streams);
 
 /// Writes what was found of them: report.json, report.html, and the smallest case of each bug.
 /// `command` hunts them again.
-void keep_bugs(const std::filesystem::path& folder, const scenarios::BugBench& bench,
+void keep_bugs(const std::filesystem::path& folder, const explore::BugBench& bench,
                std::string_view command);
 
 /// `redeliver bench --bugs`: how soon each strategy finds each planted bug, and whether all of them

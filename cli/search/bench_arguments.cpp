@@ -63,8 +63,8 @@ BenchArguments::BenchArguments(Syntax command) {
 BenchOptions BenchArguments::options() const {
     if (out_ && out_->empty()) throw UsageError("--out: found '', allowed is a folder");
     BenchOptions options;
-    options.bugs = all_named("--only", scenarios::planted_bugs(), only_);
-    options.hunters = all_named("--strategy", scenarios::hunters(), strategies_);
+    options.bugs = all_named("--only", explore::planted_bugs(), only_);
+    options.hunters = all_named("--strategy", explore::hunters(), strategies_);
     options.folder = out_;
     if (repeats_)
         options.repeats =

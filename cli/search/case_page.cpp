@@ -12,7 +12,7 @@
 
 namespace redeliver::cli {
 
-void write_page(scenarios::TrialRunner& runner, explore::ExplainedCase& explained) {
+void write_page(explore::TrialRunner& runner, explore::ExplainedCase& explained) {
     const std::filesystem::path folder = std::filesystem::path(*explained.file).parent_path();
     reports::Trace trace = reports::traced_case(runner, explained);
     trace.explanation->original = system_of(explained.shrunk.best.scenario).program() + " replay " +

@@ -15,7 +15,7 @@
 #include "cli/search/explain_search.h"
 #include "cli/search/fix_checks.h"
 #include "explore/explain/explained_case.h"
-#include "explore/search/campaign.h"
+#include "explore/explain/failure_search.h"
 #include "explore/trial/judgement.h"
 #include "reports/text/words.h"
 #include "reports/trial/explanation.h"
@@ -32,14 +32,6 @@ namespace {
 
 using scenarios::Case;
 using scenarios::Scenario;
-using scenarios::TrialResult;
-
-/// Whether what was asked for broke.
-bool is_broken(const Scenario& scenario, const TrialResult& result,
-               const std::optional<std::string>& promise) {
-    if (!promise) return first_broken(scenario, result).has_value();
-    return verdict_of(result, *promise).holds == properties::Holds::violated;
-}
 
 void check_promise(const std::optional<std::string>& promise, const Scenario& scenario) {
     if (!promise) return;
@@ -60,7 +52,7 @@ public:
 
     ExitCode run() {
         auto began = std::chrono::steady_clock::now();
-        runner_.attend([&](const scenarios::Whereabouts&) {
+        runner_.attend([&](const explore::Whereabouts&) {
             Interruption::check();
             progress_.explain(options_.what, 2 * options_.patience.length() -
                                                  (std::chrono::steady_clock::now() - began));
@@ -121,11 +113,11 @@ private:
                                          {.promise = promise_,
                                           .patience = options_.patience,
                                           .improved = improve,
-                                          .simplify = scenarios::Simplify::kinds_of_faults},
+                                          .simplify = explore::Simplify::kinds_of_faults},
                                          {.patience = options_.patience,
                                           .story = explored_ ? &*explored_ : nullptr,
                                           .hints = options_.hints});
-        } catch (const scenarios::Interrupted&) {
+        } catch (const explore::Interrupted&) {
             runner_.attend({});
             return explore::explain_case(runner_, smallest,
                                          {.promise = promise_, .patience = {.trials = 1}},
@@ -141,7 +133,8 @@ private:
         auto& story = std::get<Scenario>(input);
         check_promise(options_.promise, story);
         scenarios::apply_settings(story, options_.settings);
-        if (auto found = find_case(story)) return found;
+        if (auto found = failing_seed(runner_, story, options_.seed, options_.promise))
+            return found;
         return search_further(story);
     }
 
@@ -169,34 +162,6 @@ private:
                                          options_.what, recorded.seed));
         scenarios::apply_settings(recorded, options_.settings);
         return recorded;
-    }
-
-    /// The case of the seed that was asked for, or of the first one in which something breaks. A
-    /// promise that a correct system may break counts only if no seed breaks another. One that the
-    /// system added counts only if no seed breaks one of the user's that should hold.
-    std::optional<Case> find_case(const Scenario& scenario) {
-        const std::uint64_t first = options_.seed.value_or(1);
-        const std::uint64_t seeds = options_.seed ? 1 : scenario.seeds;
-        std::optional<Case> only_implied;
-        std::optional<Case> only_a_cost;
-        for (std::uint64_t tried = 0; tried < seeds; ++tried) {
-            const std::uint64_t seed = first + tried;
-            const scenarios::Plan plan = plan_of(runner_, scenario, seed);
-            const TrialResult result = runner_.run(scenario, plan, seed, scenarios::Level::ledger);
-            if (!is_broken(scenario, result, options_.promise)) continue;
-            const auto found = [&] { return make_case(scenario, plan, seed, result); };
-            if (options_.promise) return found();
-            const std::string promise = first_broken(scenario, result).value();
-            if (is_a_cost(scenario, promise)) {
-                if (!only_a_cost) only_a_cost = found();
-            } else if (system_of(scenario).is_implied(promise)) {
-                if (!only_implied) only_implied = found();
-            } else if (!only_implied ||
-                       expected_of(scenario, promise) == scenarios::Expected::holds) {
-                return found();
-            }
-        }
-        return only_implied ? only_implied : only_a_cost;
     }
 
     void check_file() const {
@@ -237,7 +202,7 @@ private:
             text = "The story has no faults, so it was explored to find this failure.\n\n";
         text += explanation_text(explained, options_.verbosity, streams_.look);
         // The repairs are those of the included story as it stands.
-        if (options_.hints == scenarios::Hints::given && options_.settings.empty() &&
+        if (options_.hints == explore::Hints::given && options_.settings.empty() &&
             scenarios::user_systems().empty())
             text +=
                 repair_story_lines(options_.what, explained.shrunk.breakage.promise, streams_.look);
@@ -253,11 +218,11 @@ private:
 
     static ExitCode exit_code(const explore::ExplainedCase& explained) {
         const auto expected =
-            scenarios::expected_of(explained.original.scenario, explained.shrunk.breakage.promise);
-        if (expected == scenarios::Expected::holds) return ExitCode::not_as_expected;
+            explore::expected_of(explained.original.scenario, explained.shrunk.breakage.promise);
+        if (expected == explore::Expected::holds) return ExitCode::not_as_expected;
         const bool is_complete =
-            explained.shrunk.minimality == scenarios::Minimality::one_minimal &&
-            explained.explanation.extent == scenarios::Explanation::Extent::complete;
+            explained.shrunk.minimality == explore::Minimality::one_minimal &&
+            explained.explanation.extent == explore::Explanation::Extent::complete;
         return is_complete ? ExitCode::as_expected : ExitCode::inconclusive;
     }
 
@@ -270,7 +235,7 @@ private:
     const Interruption interruption_;
     Progress progress_{streams_.err_is_terminal ? Progress::Watched::yes : Progress::Watched::no, 0,
                        streams_.err_look, streams_.err};
-    scenarios::TrialRunner runner_;
+    explore::TrialRunner runner_;
 };
 
 }  // namespace

@@ -22,8 +22,8 @@ struct ExplainOptions {
     std::optional<std::string> promise;
     std::vector<std::string> settings;
     /// Budgets of shrinking and of trying variations, each.
-    scenarios::Patience patience;
-    scenarios::Hints hints = scenarios::Hints::given;
+    explore::Patience patience;
+    explore::Hints hints = explore::Hints::given;
     Format format = Format::text;
     reports::Verbosity verbosity = reports::Verbosity::normal;
     /// Where the shrunk case goes. Without it, no command can show that case again.

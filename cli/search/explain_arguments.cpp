@@ -37,9 +37,9 @@ ExplainOptions ExplainArguments::options() const {
     if (seconds_) {
         options.patience.time =
             std::chrono::seconds(parse_number("--seconds", *seconds_, second_bounds));
-        options.patience.events = scenarios::Patience::any_events;
+        options.patience.events = explore::Patience::any_events;
     }
-    if (no_hints_) options.hints = scenarios::Hints::hidden;
+    if (no_hints_) options.hints = explore::Hints::hidden;
     if (verbose_) options.verbosity = reports::Verbosity::verbose;
     if (json_) options.format = Format::json;
     options.file = out_;

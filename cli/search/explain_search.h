@@ -17,7 +17,7 @@ struct FailureSearch {
     std::vector<std::string> notes = {};
 };
 
-/// Explores the story within the budget of `options`. Throws scenarios::Interrupted after a signal.
+/// Explores the story within the budget of `options`. Throws explore::Interrupted after a signal.
 FailureSearch search_single_faults(const scenarios::Scenario& story, const ExplainOptions& options,
                                    Streams& streams);
 

@@ -13,7 +13,7 @@
 #include "cli/io/own_files.h"
 #include "cli/results/shard.h"
 #include "cli/search/explore_strategy.h"
-#include "cli/search/forecast.h"
+#include "cli/search/overload_warning.h"
 #include "cli/search/story_exploration.h"
 #include "explore/course/crash_points.h"
 #include "explore/search/enumeration.h"
@@ -42,7 +42,7 @@ ExitCode explore_by_step(const ExploreOptions& options, Streams& streams) {
             "--by-step: found {} messages, allowed are at most {}; add "
             "--set {}",
             count, most_messages, reports::shell_word(small_workload(story.workload, 1))));
-    const scenarios::BaseTrial base(story, options.seed);
+    const explore::BaseTrial base(story, options.seed);
     const explore::CrashPoints points = explore::crash_points(base);
     if (points.points.empty())
         throw UsageError(fmt::format("--by-step: no step of {} is about a message", name));
@@ -55,7 +55,7 @@ ExitCode explore_by_step(const ExploreOptions& options, Streams& streams) {
 template <class Work>
 void for_story(const Selected& story, const Work& work) try {
     work();
-} catch (const scenarios::BadJournalEntry&) {
+} catch (const explore::BadJournalEntry&) {
     throw UsageError(story.argument + ": the journals do not hold all trials of this command");
 } catch (const sim::PlanError& error) {
     throw UsageError(
@@ -79,10 +79,10 @@ public:
         if (options_.shard) return run_shard(*options_.shard);
         if (options_.merge != nullptr) options_.merge->check(stories_);
         for (const Selected& story : stories_) for_story(story, [&] { explore_story(story); });
-        const scenarios::Conclusion outcome = reports::worst_outcome(suite_);
+        const explore::Conclusion outcome = reports::worst_outcome(suite_);
         // A signal after the last trial changes no outcome, but the reports must not turn green.
         const bool stays_unfinished =
-            Interruption::has_come() && outcome == scenarios::Conclusion::as_expected;
+            Interruption::has_come() && outcome == explore::Conclusion::as_expected;
         Writing writing;
         const bool has_page =
             options_.folder && !stays_unfinished && writing.attempt([&] { write_reports(); });
@@ -91,9 +91,9 @@ public:
         streams_.out.flush();
         writing.finish();
         if (Interruption::has_come()) return Interruption::exit_code();
-        if (outcome == scenarios::Conclusion::wrong) return ExitCode::not_as_expected;
-        return outcome == scenarios::Conclusion::inconclusive ? ExitCode::inconclusive
-                                                              : ExitCode::as_expected;
+        if (outcome == explore::Conclusion::wrong) return ExitCode::not_as_expected;
+        return outcome == explore::Conclusion::inconclusive ? ExitCode::inconclusive
+                                                            : ExitCode::as_expected;
     }
 
 private:
@@ -106,10 +106,10 @@ private:
             for_story(story, [&] {
                 ShardJournal journal(file, index_of(story));
                 StoryExploration exploration(options_, story, streams_);
-                const scenarios::Exploration& result = exploration.search(&journal).result;
+                const explore::Exploration& result = exploration.search(&journal).result;
                 trials += result.tried;
-                for (const scenarios::ExploredPromise& promise : result.promises)
-                    if (promise.expected == scenarios::Expected::holds && promise.violated > 0)
+                for (const explore::ExploredPromise& promise : result.promises)
+                    if (promise.expected == explore::Expected::holds && promise.violated > 0)
                         broken.push_back(std::string(promise.name) +
                                          (is_suite_ ? " in " + story.folder : ""));
             });
@@ -135,7 +135,7 @@ private:
     void explore_story(const Selected& story) {
         StoryExploration& exploration = explorations_.emplace_back(options_, story, streams_);
         const reports::Explored& explored = search(exploration, story);
-        streams_.has_violation |= explored.judgement.outcome == scenarios::Conclusion::wrong;
+        streams_.has_violation |= explored.judgement.outcome == explore::Conclusion::wrong;
         // The search for a fix can take longer than the exploration, and the verdict need not wait.
         if (options_.format == Format::text) {
             streams_.out.print(is_suite_
@@ -157,7 +157,7 @@ private:
     }
 
     std::size_t promises_to_explain(const reports::Explored& explored) const {
-        const bool has_failed = explored.judgement.outcome == scenarios::Conclusion::wrong;
+        const bool has_failed = explored.judgement.outcome == explore::Conclusion::wrong;
         if (is_suite_ && !has_failed && !options_.is_verbose) return 0;
         const bool shows_more =
             options_.is_verbose || options_.folder || options_.format == Format::json;
@@ -189,7 +189,7 @@ private:
         std::string text;
         for (const reports::ExploredStory& story : suite_)
             if (options_.is_verbose ||
-                story.explored.judgement.outcome != scenarios::Conclusion::as_expected)
+                story.explored.judgement.outcome != explore::Conclusion::as_expected)
                 text += fmt::format(
                     "\n{}: {}{}", painted(reports::Tone::strong, story.name, streams_.look),
                     exploration_verdict(story.explored, streams_.look), details_of(story));

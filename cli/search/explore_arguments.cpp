@@ -195,7 +195,7 @@ ExploreOptions ExploreArguments::options(const std::vector<std::string>& words) 
     options.jobs =
         static_cast<std::uint32_t>(jobs_ ? parse_number("--jobs", *jobs_, job_bounds) : cores);
     if (shard_) options.shard = parse_shard(*shard_, words);
-    if (no_hints_) options.hints = scenarios::Hints::hidden;
+    if (no_hints_) options.hints = explore::Hints::hidden;
     options.format = json_ ? Format::json : Format::text;
     return options;
 }

@@ -11,6 +11,7 @@
 #include "cli/search/explore_strategy.h"
 #include "cli/search/repaired_files.h"
 #include "explore/explain/fix_order.h"
+#include "explore/explain/required_promise.h"
 #include "explore/search/exploration_judgement.h"
 #include "reports/campaign/exploration.h"
 #include "reports/campaign/surprise_block.h"
@@ -24,36 +25,14 @@ namespace redeliver::cli {
 
 namespace {
 
-using scenarios::FixCheck;
+using explore::FixCheck;
+using explore::Variation;
 using scenarios::Scenario;
-using scenarios::Variation;
 
 /// The trial limit for checking a fix. Unlike a time limit, it gives every machine the same output.
 constexpr std::uint64_t most_check_trials = 10'000;
 
-void stop_at_signal(const scenarios::Whereabouts& /*trial*/) { Interruption::check(); }
-
-std::string names_text(const std::vector<std::string>& names) {
-    scenarios::json::Value list = scenarios::json::list_value();
-    for (const std::string& name : names)
-        list.children.push_back(scenarios::json::text_value(name));
-    return setting_text(list);
-}
-
-/// Returns the settings that make the story expect `promise` to hold, or none if it already does.
-/// They also clear the expected rare paths and totals, which describe the behaviour before the fix.
-std::vector<std::string> settings_to_require(const Scenario& story, const std::string& promise) {
-    if (expected_of(story, promise) == scenarios::Expected::holds) return {};
-    std::vector<std::string> holds = to_hold(story);
-    holds.push_back(promise);
-    std::vector<std::string> breaks = story.expect.breaks;
-    std::erase(breaks, promise);
-    std::vector<std::string> settings = {"expect.breaks=" + names_text(breaks),
-                                         "expect.holds=" + names_text(holds)};
-    if (!story.expect.reaches.empty()) settings.emplace_back("expect.reaches=[]");
-    if (!story.expect.totals.empty()) settings.emplace_back("expect.totals={}");
-    return settings;
-}
+void stop_at_signal(const explore::Whereabouts& /*trial*/) { Interruption::check(); }
 
 /// Returns the text of the repaired story. If the original text can be read again, it is edited, so
 /// that the result stays as short as the user's file. Otherwise the story is written out in full.
@@ -71,7 +50,8 @@ std::string repaired_text(const Selected& original, const Scenario& repaired) tr
 FixCheck check_of(const Variation& fix, const std::string& promise, const Selected& story,
                   const FixCheckOptions& options) {
     std::vector<std::string> settings = fix.settings();
-    std::ranges::move(settings_to_require(story.scenario, promise), std::back_inserter(settings));
+    std::ranges::move(explore::settings_to_require(story.scenario, promise),
+                      std::back_inserter(settings));
     Selected repaired = story;
     scenarios::apply_settings(repaired.scenario, settings);
 
@@ -99,8 +79,9 @@ FixCheck check_of(const Variation& fix, const std::string& promise, const Select
 
 void run_exploration(const ExploreOptions& options, const Selected& story,
                      const std::string& promise, FixCheck& check) {
-    const auto strategy = make_strategy(options, story);
-    const scenarios::Exploration result = scenarios::explore(
+    check_search(options, story);
+    const auto strategy = make_strategy(options, story.scenario);
+    const explore::Exploration result = explore::explore(
         story.scenario, *strategy,
         {.trials = std::min(trial_limit(options).value_or(most_check_trials), most_check_trials),
          .seconds = options.seconds ? std::optional(*options.seconds / 3 + 1) : std::nullopt,
@@ -108,7 +89,7 @@ void run_exploration(const ExploreOptions& options, const Selected& story,
          .attend = stop_at_signal});
     const bool is_stopped =
         has_end(options.strategy)
-            ? result.scope.end == scenarios::Scope::End::ahead && !result.scope.is_baseline_broken
+            ? result.scope.end == explore::Scope::End::ahead && !result.scope.is_baseline_broken
             : result.tried != trial_limit(options);
     if (is_stopped) check.stopped_after = result.tried;
     for (const auto& problem :
@@ -116,8 +97,8 @@ void run_exploration(const ExploreOptions& options, const Selected& story,
         // If the check stopped early, report only the failures of promises that the story expects
         // to hold. Other problems, such as an unreached path, might go away with more trials.
         if (!is_stopped ||
-            (problem.outcome == scenarios::Conclusion::wrong &&
-             expected_of(story.scenario, problem.promise) == scenarios::Expected::holds))
+            (problem.outcome == explore::Conclusion::wrong &&
+             explore::expected_of(story.scenario, problem.promise) == explore::Expected::holds))
             check.remains.push_back(problem.sentence);
     check.breaks_same_promise = std::ranges::any_of(result.promises, [&](const auto& each) {
         return each.name == promise && each.violated > 0;
@@ -146,16 +127,16 @@ CheckCommand run_check(std::optional<std::uint64_t> seeds, std::uint64_t first_s
     if (first_seed != 1) words += fmt::format(" --from {}", first_seed);
     const auto run_seeds = [=](const Selected& story, const std::string& promise, FixCheck& check) {
         const std::uint64_t wanted = story.seed ? 1 : seeds.value_or(story.scenario.seeds);
-        const scenarios::StoryResult result =
-            run_story(story.scenario, {.first_seed = story.seed.value_or(first_seed),
-                                       .seeds = std::min(wanted, most_check_trials),
-                                       .jobs = jobs,
-                                       .attend = stop_at_signal});
+        const explore::StoryResult result =
+            explore::run_story(story.scenario, {.first_seed = story.seed.value_or(first_seed),
+                                                .seeds = std::min(wanted, most_check_trials),
+                                                .jobs = jobs,
+                                                .attend = stop_at_signal});
         if (result.seeds < wanted) check.stopped_after = result.seeds;
-        for (const scenarios::SurpriseReport& surprise : result.surprises) {
+        for (const explore::SurpriseReport& surprise : result.surprises) {
             if (story.seed && takes_many_trials(surprise)) continue;
             check.breaks_same_promise |=
-                surprise.what == scenarios::Surprise::promise_broken && surprise.name == promise;
+                surprise.what == explore::Surprise::promise_broken && surprise.name == promise;
             if (surprise.seed || !check.stopped_after)
                 check.remains.push_back(reports::sentence(surprise, result, nullptr));
         }
@@ -172,10 +153,11 @@ std::optional<std::filesystem::path> repaired_story_path(
 void add_fix_checks(explore::ExplainedCase& explained, const Selected& story,
                     const FixCheckOptions& options) {
     const std::string& promise = explained.shrunk.breakage.promise;
-    const bool is_required = expected_of(story.scenario, promise) == scenarios::Expected::holds;
+    const bool is_required =
+        explore::expected_of(story.scenario, promise) == explore::Expected::holds;
     prefer_undoing(explained.explanation.passing, options.settings);
     if (options.file && options.is_first_explanation && !Interruption::has_come() &&
-        explained.explanation.hints == scenarios::Hints::given)
+        explained.explanation.hints == explore::Hints::given)
         remove_earlier_repaired_stories(*options.file, story.argument);
     for (auto* const list : {&explained.explanation.passing, &explained.explanation.partial})
         for (Variation& fix : *list) {

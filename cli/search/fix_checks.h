@@ -21,8 +21,7 @@ struct CheckCommand {
     std::string name;          ///< Such as `explore`.
     std::string options = {};  ///< Such as ` --only crash`, with the leading space.
     /// Runs the command with a trial limit, and fills in what `check` says about its result.
-    std::function<void(const Selected& story, const std::string& promise,
-                       scenarios::FixCheck& check)>
+    std::function<void(const Selected& story, const std::string& promise, explore::FixCheck& check)>
         run;
 };
 

@@ -13,6 +13,7 @@
 #include "cli/search/case_page.h"
 #include "cli/search/explore_strategy.h"
 #include "cli/search/fix_checks.h"
+#include "explore/explain/failure_search.h"
 #include "explore/search/replay_settings.h"
 #include "reports/text/words.h"
 #include "scenarios/format/codec.h"
@@ -34,25 +35,26 @@ StoryExploration::StoryExploration(const ExploreOptions& options, const Selected
     : options_(options),
       story_(story),
       streams_(streams),
-      strategy_(make_strategy(options, story)) {}
+      strategy_(make_strategy(options, story.scenario)) {}
 
-const reports::Explored& StoryExploration::search(scenarios::Journal* journal,
+const reports::Explored& StoryExploration::search(explore::Journal* journal,
                                                   double earlier_seconds) {
     const auto watched = streams_.err_is_terminal ? Progress::Watched::yes : Progress::Watched::no;
     const std::uint64_t shards = options_.shard ? options_.shard->shards : 1;
-    Progress progress(watched, expected_trials() / shards, streams_.err_look, streams_.err);
+    Progress progress(watched, expected_trials(options_, *strategy_) / shards, streams_.err_look,
+                      streams_.err);
     progress.begin(story_.scenario.name);
-    const auto attend = [&](const scenarios::Whereabouts& trial) {
+    const auto attend = [&](const explore::Whereabouts& trial) {
         Interruption::check();
         progress.attend(trial);
     };
-    result_ = scenarios::explore(story_.scenario, *strategy_,
-                                 {.trials = trial_limit(options_),
-                                  .seconds = options_.seconds,
-                                  .jobs = options_.jobs,
-                                  .progress = [&](std::uint64_t done) { progress.update(done); },
-                                  .attend = attend,
-                                  .journal = journal});
+    result_ = explore::explore(story_.scenario, *strategy_,
+                               {.trials = trial_limit(options_),
+                                .seconds = options_.seconds,
+                                .jobs = options_.jobs,
+                                .progress = [&](std::uint64_t done) { progress.update(done); },
+                                .attend = attend,
+                                .journal = journal});
     progress.end(result_.tried);
     result_.seconds += earlier_seconds;
     reports::Explored& explored =
@@ -63,26 +65,16 @@ const reports::Explored& StoryExploration::search(scenarios::Journal* journal,
     return explored;
 }
 
-std::uint64_t StoryExploration::expected_trials() const {
-    const scenarios::Scope scope = strategy_->scope();
-    if (scope.is_baseline_broken) return 1;
-    const std::optional<std::uint64_t> limit = trial_limit(options_);
-    if (options_.strategy != ExploreOptions::Strategy::enumerate || scope.faults != 1)
-        return limit.value_or(0);
-    const std::uint64_t all = scope.singles + scope.overlaps.value_or(0);
-    return std::min(all, limit.value_or(all));
-}
-
 void StoryExploration::examine_violations(std::size_t most,
                                           const std::filesystem::path& page_folder) {
     std::size_t expected_breaks = 0;
-    for (const scenarios::ExploredPromise* const promise :
+    for (const explore::ExploredPromise* const promise :
          broken_promises(story_.scenario, result_)) {
-        const scenarios::Finding example = example_of(*promise);
+        const explore::Finding example = example_of(*promise, options_, *strategy_, runner_);
         const scenarios::Scenario& searched = strategy_->scenario();
-        scenarios::Case found = make_case(
+        scenarios::Case found = explore::make_case(
             searched, example.plan, example.seed,
-            runner_.run(searched, example.plan, example.seed, scenarios::Level::everything));
+            runner_.run(searched, example.plan, example.seed, explore::Level::everything));
         reports::ReplayableBreach& breach = breaches_.emplace_back();
         breach.promise = promise->name;
         if (options_.folder)
@@ -90,13 +82,13 @@ void StoryExploration::examine_violations(std::size_t most,
         breach.commands.push_back(command_by_settings("replay", example));
         breach.explain =
             fmt::format("{} --promise {}{}", command_by_settings("explain", example), promise->name,
-                        options_.hints == scenarios::Hints::hidden ? " --no-hints" : "");
+                        options_.hints == explore::Hints::hidden ? " --no-hints" : "");
         // Unexpected violations are explained first. With --out, the promises that the story breaks
         // on purpose have a separate limit, so that they still get their pages.
         const bool has_own_limit =
-            options_.folder && promise->expected == scenarios::Expected::breaks;
+            options_.folder && promise->expected == explore::Expected::breaks;
         const std::size_t position = has_own_limit ? ++expected_breaks : breaches_.size();
-        if (promise->expected == scenarios::Expected::nothing || position > most ||
+        if (promise->expected == explore::Expected::nothing || position > most ||
             Interruption::has_come())
             continue;
         breach.explanation = explain(promise->name, std::move(found));
@@ -105,32 +97,20 @@ void StoryExploration::examine_violations(std::size_t most,
     }
 }
 
-/// Returns the trial to show for a violated promise. With --strategy enumerate, the trial's faults
-/// are dropped if the promise also breaks without them.
-scenarios::Finding StoryExploration::example_of(const scenarios::ExploredPromise& promise) {
-    const scenarios::Finding& example = promise.example.value();
-    if (options_.strategy != ExploreOptions::Strategy::enumerate) return example;
-    scenarios::Finding plain = example;
-    plain.plan.faults.clear();
-    const scenarios::TrialResult result =
-        runner_.run(strategy_->scenario(), plain.plan, plain.seed, scenarios::Level::verdicts);
-    return verdict_of(result, promise.name).holds == properties::Holds::violated ? plain : example;
-}
-
 bool StoryExploration::prints_all_fixes() const {
     return options_.is_verbose || options_.folder || options_.format == Format::json;
 }
 
 const explore::ExplainedCase* StoryExploration::explain(std::string_view promise,
                                                         scenarios::Case found) {
-    scenarios::Patience patience = explore::brief;
+    explore::Patience patience = explore::brief;
     // If --seconds is short, shrinking, trying seeds and the proof each get a third of it.
     if (options_.seconds && std::chrono::seconds(*options_.seconds) < 3 * patience.length())
         patience.time = std::chrono::milliseconds(std::chrono::seconds(*options_.seconds)) / 3;
     const bool has_all_faults = options_.variants.empty() && options_.left_out.empty();
     auto explained = explore::explain_briefly(
         runner_, std::move(found), std::string(promise), patience, options_.hints, &story_.scenario,
-        has_all_faults ? scenarios::Simplify::kinds_of_faults : scenarios::Simplify::plan_only);
+        has_all_faults ? explore::Simplify::kinds_of_faults : explore::Simplify::plan_only);
     if (!explained) return nullptr;
     add_fix_checks(*explained, story_,
                    {.command = explore_check(options_),
@@ -143,25 +123,10 @@ const explore::ExplainedCase* StoryExploration::explain(std::string_view promise
         explained->file = path_of(promise, "shrunk.json").string();
         write_page(runner_, *explained);
     } else if (!prints_all_fixes()) {
-        describe_original(*explained);
+        // Without --out, no command replays the shrunk case.
+        describe_original(runner_, *explained);
     }
     return &explained_.emplace_back(*std::move(explained));
-}
-
-/// Without --out, no file is saved, and no command replays the shrunk case. So the summary keeps
-/// its fixes, but describes the trial that was found, with the same names and times as the replay.
-void StoryExploration::describe_original(explore::ExplainedCase& explained) {
-    const scenarios::Case& original = explained.shrunk.best = explained.original;
-    explained.result =
-        runner_.run(original.scenario, original.plan, original.seed, scenarios::Level::everything);
-    // The budget: the original trial, one trial without each fault, and one without its recorded
-    // scheduling choices.
-    const scenarios::Patience patience{.trials = original.plan.faults.size() + 2};
-    const scenarios::Explanation needs =
-        scenarios::explain(runner_, original, explained.shrunk.breakage,
-                           {.patience = patience, .hints = scenarios::Hints::hidden});
-    explained.explanation.faults = needs.faults;
-    explained.explanation.schedule = needs.schedule;
 }
 
 std::filesystem::path StoryExploration::path_of(std::string_view promise,
@@ -183,7 +148,7 @@ std::string StoryExploration::command() const {
 }
 
 std::string StoryExploration::command_by_settings(std::string_view name,
-                                                  const scenarios::Finding& finding) const {
+                                                  const explore::Finding& finding) const {
     std::string command = fmt::format("{} {} {} --seed {}{}", system_of(story_.scenario).program(),
                                       name, reports::shell_word(story_.argument), finding.seed,
                                       as_set_options(options_.settings));

@@ -38,9 +38,9 @@ public:
           selected_(select_story(options.story, options.settings)),
           grid_(selected_.scenario, options.axes),
           seeds_{.first = options.first_seed, .count = options.seeds.value_or(usual_seeds(grid_))},
-          overloads_(overloads_of(
-              grid_, seeds_.count,
-              options.seeds ? scenarios::Sparing::never : scenarios::Sparing::allowed)),
+          overloads_(
+              overloads_of(grid_, seeds_.count,
+                           options.seeds ? explore::Sparing::never : explore::Sparing::allowed)),
           tried_(combinations_to_try()),
           progress_(streams.err_is_terminal ? Progress::Watched::yes : Progress::Watched::no,
                     tried_.size() * seeds_.count, streams.err_look, streams.err) {}
@@ -97,26 +97,26 @@ private:
         return all;
     }
 
-    scenarios::SweepThreads workforce() {
+    explore::SweepThreads workforce() {
         return {.jobs = system_of(grid_.story()).runs_in_threads() ? options_.jobs : 1,
                 .progress = [this] { progress_.update(++done_); },
                 .attend =
-                    [this](const scenarios::Whereabouts& trial) {
+                    [this](const explore::Whereabouts& trial) {
                         Interruption::check();
                         progress_.attend(trial);
                     }};
     }
 
-    std::vector<scenarios::Measurement> measure() {
+    std::vector<explore::Measurement> measure() {
         progress_.begin(grid_.story().name);
         try {
-            scenarios::Measured measured = measure_all(
+            explore::Measured measured = measure_all(
                 tried_.size(),
                 [this](std::size_t at) { return grid_.story_with(grid_.settings(tried_[at])); },
                 seeds_, workforce(),
-                options_.wishes.empty() ? scenarios::Level::outcomes : scenarios::Level::ledger);
+                options_.wishes.empty() ? explore::Level::outcomes : explore::Level::ledger);
             progress_.end(done_);
-            std::vector<scenarios::Measurement> table(grid_.size());
+            std::vector<explore::Measurement> table(grid_.size());
             for (std::size_t at = 0; at < tried_.size(); ++at)
                 table[tried_[at]] = std::move(measured.each[at]);
             return table;
@@ -128,18 +128,18 @@ private:
         }
     }
 
-    scenarios::Recommendation choice(const reports::Swept& swept) {
+    explore::Recommendation choice(const reports::Swept& swept) {
         Progress progress(streams_.err_is_terminal ? Progress::Watched::yes : Progress::Watched::no,
                           0, streams_.err_look, streams_.err);
         progress.begin("checking the candidates");
         std::atomic<std::uint64_t> done = 0;
-        scenarios::SweepThreads checkers = workforce();
+        explore::SweepThreads checkers = workforce();
         checkers.progress = [&] { progress.update(++done); };
-        scenarios::Recommendation choice = recommend(grid_, swept.table,
-                                                     {.wishes = options_.wishes,
-                                                      .left_out = options_.left_out,
-                                                      .seeds = seeds_,
-                                                      .workforce = std::move(checkers)});
+        explore::Recommendation choice = recommend(grid_, swept.table,
+                                                   {.wishes = options_.wishes,
+                                                    .left_out = options_.left_out,
+                                                    .seeds = seeds_,
+                                                    .workforce = std::move(checkers)});
         progress.end(done);
         return choice;
     }
@@ -185,9 +185,9 @@ private:
     Streams& streams_;
     const Interruption interruption_;
     Selected selected_;
-    scenarios::Grid grid_;
-    scenarios::Seeds seeds_;
-    std::map<std::size_t, scenarios::Overload> overloads_;
+    explore::Grid grid_;
+    explore::Seeds seeds_;
+    std::map<std::size_t, explore::Overload> overloads_;
     std::vector<std::size_t> tried_;  ///< The grid indexes of the combinations to run.
     Progress progress_;
     std::atomic<std::uint64_t> done_ = 0;

@@ -17,8 +17,8 @@ struct SweepOptions {
     enum class Form : std::uint8_t { text, csv, json };
 
     std::string story;
-    std::vector<scenarios::Axis> axes;
-    std::vector<scenarios::Wish> wishes;
+    std::vector<explore::Axis> axes;
+    std::vector<explore::Wish> wishes;
     /// The totals to show in extra columns, each divided by the number of messages.
     std::vector<std::string> per_message;
     /// Whether the lag of each Kafka partition is shown.

@@ -44,9 +44,9 @@ SweepOptions SweepArguments::options() const {
     if (out_ && out_->empty()) throw UsageError("--out: found '', allowed is a folder");
     SweepOptions options;
     options.story = story_;
-    for (const std::string& axis : axes_) options.axes.push_back(scenarios::parse_axis(axis));
+    for (const std::string& axis : axes_) options.axes.push_back(explore::parse_axis(axis));
     for (const std::string& written : wishes_)
-        for (scenarios::Wish& wish : scenarios::parse_wishes(written))
+        for (explore::Wish& wish : explore::parse_wishes(written))
             options.wishes.push_back(std::move(wish));
     for (const std::string& total : per_message_)
         if (std::ranges::count(options.per_message, total) == 0)

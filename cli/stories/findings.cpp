@@ -25,10 +25,10 @@ constexpr std::size_t most_blocks = 3;
 
 /// A mistake that breaks a promise often cuts off a rare path too. The story's row says so, and a
 /// second verdict below the FAIL would only distract.
-bool is_overshadowed(const std::vector<scenarios::SurpriseReport>& group,
-                     const scenarios::StoryResult& result) {
-    using scenarios::Surprise;
-    constexpr auto what = &scenarios::SurpriseReport::what;
+bool is_overshadowed(const std::vector<explore::SurpriseReport>& group,
+                     const explore::StoryResult& result) {
+    using explore::Surprise;
+    constexpr auto what = &explore::SurpriseReport::what;
     const auto is_a_gap = [](Surprise each) {
         return each == Surprise::path_unreached || each == Surprise::promise_vacuous;
     };
@@ -44,7 +44,7 @@ Findings::Findings(const RunOptions& options, Progress& progress, Writing& writi
       progress_(progress),
       writing_(writing),
       investigator_(options.explaining, options.hints,
-                    [&progress](const scenarios::Scenario& story, const scenarios::Patience& left) {
+                    [&progress](const scenarios::Scenario& story, const explore::Patience& left) {
                         Interruption::check();
                         progress.explain(story.name, left.length());
                     }) {}
@@ -65,17 +65,18 @@ std::string Findings::by_seed(std::string_view command, const Selected& story,
     return text;
 }
 
-void Findings::keep(const Selected& story, const scenarios::StoryResult& result) {
+void Findings::keep(const Selected& story, const explore::StoryResult& result) {
     if (!folder_) return;
     std::set<std::uint64_t> seeds;
-    for (const scenarios::SurpriseReport& surprise : result.surprises)
+    for (const explore::SurpriseReport& surprise : result.surprises)
         if (surprise.seed) seeds.insert(*surprise.seed);
     for (const std::uint64_t seed : seeds) {
         if (!folder_) return;
         const explore::RecordedTrial shown = investigator_.record(story.scenario, seed);
         // Of more nobody could read it back; the seed shows the same.
         if (shown.plan.messages.size() > scenarios::json::max_listed_messages) continue;
-        const scenarios::Case recorded = make_case(story.scenario, shown.plan, seed, shown.result);
+        const scenarios::Case recorded =
+            explore::make_case(story.scenario, shown.plan, seed, shown.result);
         write([&] {
             const auto path = path_of(story, seed, "case.json");
             write_output(path, scenarios::write_case(recorded));
@@ -93,7 +94,7 @@ void Findings::write(const std::function<void()>& what) {
 }
 
 void Findings::keep(const Selected& story, std::uint64_t seed, explore::ExplainedCase& explained) {
-    investigator_.spend(story.scenario, [&](scenarios::TrialRunner& runner) {
+    investigator_.spend(story.scenario, [&](explore::TrialRunner& runner) {
         write([&] {
             const auto path = path_of(story, seed, "shrunk.json");
             write_output(path, scenarios::write_case(explained.shrunk.best));
@@ -103,14 +104,13 @@ void Findings::keep(const Selected& story, std::uint64_t seed, explore::Explaine
     });
 }
 
-reports::Replays Findings::replays_of(const Selected& story, const scenarios::StoryResult& result,
-                                      const scenarios::SurpriseReport& first) const {
+reports::Replays Findings::replays_of(const Selected& story, const explore::StoryResult& result,
+                                      const explore::SurpriseReport& first) const {
     // Where no single trial shows it, the first one is as good a start as any.
     reports::Replays replays{.by_seed =
                                  by_seed("replay", story, first.seed.value_or(result.first_seed))};
     if (!first.seed) return replays;
-    const std::string_view no_hints =
-        options_.hints == scenarios::Hints::hidden ? " --no-hints" : "";
+    const std::string_view no_hints = options_.hints == explore::Hints::hidden ? " --no-hints" : "";
     if (has_case(story, *first.seed)) {
         replays.by_file = system_of(story.scenario).program() + " replay " +
                           reports::shell_word(path_of(story, *first.seed, "case.json").string());
@@ -118,7 +118,7 @@ reports::Replays Findings::replays_of(const Selected& story, const scenarios::St
         replays.as_page =
             by_seed("report", story, *first.seed) + " --out page" + std::string(no_hints);
     }
-    if (first.what == scenarios::Surprise::promise_broken)
+    if (first.what == explore::Surprise::promise_broken)
         replays.explanation = fmt::format(
             "{} --promise {}{}", by_seed("explain", story, *first.seed), first.name, no_hints);
     return replays;
@@ -138,13 +138,13 @@ void Findings::add_page(const Selected& story, const explore::Diagnosis& diagnos
     }
 }
 
-Told Findings::tell(const Selected& story, const scenarios::StoryResult& result,
+Told Findings::tell(const Selected& story, const explore::StoryResult& result,
                     const reports::Look& look) {
     Told told;
     bool is_explained = false;
     std::size_t blocks = 0;
     for (const auto& surprises : explore::surprises_by_seed(story.scenario, result)) {
-        const scenarios::SurpriseReport& first = surprises.front();
+        const explore::SurpriseReport& first = surprises.front();
         const reports::Replays replays = replays_of(story, result, first);
         explore::Diagnosis diagnosis = investigator_.diagnose(
             story.scenario, surprises, !is_explained && !Interruption::has_come());

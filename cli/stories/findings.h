@@ -31,12 +31,11 @@ public:
     Findings(const RunOptions& options, Progress& progress, Writing& writing);
 
     /// Writes a case for each seed that a surprise names: `FOLDER/<story>/<seed>/case.json`.
-    void keep(const Selected& story, const scenarios::StoryResult& result);
+    void keep(const Selected& story, const explore::StoryResult& result);
 
     /// Everything that was unexpected about a story. The first broken promise is explained, and its
     /// shrunk case and its page are written beside the case.
-    Told tell(const Selected& story, const scenarios::StoryResult& result,
-              const reports::Look& look);
+    Told tell(const Selected& story, const explore::StoryResult& result, const reports::Look& look);
 
     /// Whether some broken promise was not explained, or not to the end, as the patience ended.
     bool ran_out() const { return investigator_.ran_out(); }
@@ -46,8 +45,8 @@ public:
 
 private:
     /// `first` is of the surprises that one seed shows, or no single one does.
-    reports::Replays replays_of(const Selected& story, const scenarios::StoryResult& result,
-                                const scenarios::SurpriseReport& first) const;
+    reports::Replays replays_of(const Selected& story, const explore::StoryResult& result,
+                                const explore::SurpriseReport& first) const;
     /// Links the finding to its page, or else adds the command that writes one.
     void add_page(const Selected& story, const explore::Diagnosis& diagnosis,
                   reports::Finding& finding) const;

@@ -172,7 +172,7 @@ void list_stories(const ListOptions& options, const reports::Look& look, Output&
 std::string single_faults_text(const Systems& systems, const reports::Look& look) {
     std::set<scenarios::FaultVariant> kinds;
     for (const auto* const system : systems)
-        std::ranges::copy(variants_of(*system), std::inserter(kinds, kinds.end()));
+        std::ranges::copy(explore::variants_of(*system), std::inserter(kinds, kinds.end()));
     std::vector<std::string> sentences;
     sentences.reserve(kinds.size());  // The entries refer to them.
     std::vector<Entry> entries;

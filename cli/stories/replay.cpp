@@ -26,13 +26,13 @@ namespace redeliver::cli {
 
 namespace {
 
+using explore::Divergence;
+using explore::TrialResult;
 using reports::Judgement;
 using reports::Look;
 using reports::Tone;
 using scenarios::Case;
-using scenarios::Divergence;
 using scenarios::Scenario;
-using scenarios::TrialResult;
 
 /// As wide as the labels of reports::trial_verdicts.
 constexpr std::size_t label_width = 11;
@@ -59,8 +59,7 @@ Wanted wanted_case(Case recorded, const ReplayOptions& options) {
     return wanted;
 }
 
-Wanted wanted_story(Scenario scenario, const ReplayOptions& options,
-                    scenarios::TrialRunner& runner) {
+Wanted wanted_story(Scenario scenario, const ReplayOptions& options, explore::TrialRunner& runner) {
     scenarios::apply_settings(scenario, options.settings);
     const std::uint64_t seed = options.seed.value_or(1);
     scenarios::Plan plan = plan_of(runner, scenario, seed);
@@ -94,7 +93,7 @@ struct Comparison {
     std::optional<sim::Instant> old_end = {};
 };
 
-Comparison comparison_of(scenarios::TrialRunner& runner, const Case& recorded,
+Comparison comparison_of(explore::TrialRunner& runner, const Case& recorded,
                          const TrialResult& result) {
     const std::optional<Divergence> divergence = compare(recorded, result);
     const auto old_end = divergence ? recorded_end(runner, recorded) : std::nullopt;
@@ -144,7 +143,7 @@ std::string judgement_text(const Judgement& judgement, const reports::Trial& tri
 std::vector<scenarios::PromiseVerdict> breaches_of(const reports::Trial& trial) {
     std::vector<scenarios::PromiseVerdict> verdicts = trial.result.verdicts;
     std::erase_if(verdicts, [&](const scenarios::PromiseVerdict& each) {
-        return is_a_cost(trial.scenario, each.name);
+        return explore::is_a_cost(trial.scenario, each.name);
     });
     return verdicts;
 }
@@ -162,13 +161,13 @@ public:
     Replay(const ReplayOptions& options, Streams& streams) : options_(options), streams_(streams) {}
 
     ExitCode run() {
-        scenarios::TrialRunner runner;
+        explore::TrialRunner runner;
         const Wanted wanted = read(runner);
         return options_.at ? show_state(runner, wanted) : show_trial(runner, wanted);
     }
 
 private:
-    Wanted read(scenarios::TrialRunner& runner) const {
+    Wanted read(explore::TrialRunner& runner) const {
         Input input = read_input(options_.what);
         auto* const recorded = std::get_if<Case>(&input);
         Wanted wanted = recorded != nullptr
@@ -187,7 +186,7 @@ private:
                                              number, reports::counted(faults.size(), "fault")));
             positions.insert(static_cast<std::size_t>(number - 1));
         }
-        faults = scenarios::without_faults(faults, positions);
+        faults = explore::without_faults(faults, positions);
     }
 
     void leave_out_schedule(sim::Schedule& schedule) const {
@@ -197,7 +196,7 @@ private:
         schedule = {};
     }
 
-    ExitCode show_trial(scenarios::TrialRunner& runner, const Wanted& wanted) {
+    ExitCode show_trial(explore::TrialRunner& runner, const Wanted& wanted) {
         const TrialResult result = run_trial(runner, wanted);
         const reports::Trial trial{wanted.scenario, wanted.plan, wanted.seed, result};
         const Comparison comparison =
@@ -211,13 +210,13 @@ private:
         return exit_code(judgement, comparison.divergence);
     }
 
-    TrialResult run_trial(scenarios::TrialRunner& runner, const Wanted& wanted) const {
-        constexpr auto level = scenarios::Level::everything;
+    TrialResult run_trial(explore::TrialRunner& runner, const Wanted& wanted) const {
+        constexpr auto level = explore::Level::everything;
         const WatchedTrial watched(runner, wanted.scenario.name, streams_);
         if (!options_.branch_after)
             return runner.run(wanted.scenario, wanted.plan, wanted.seed, level);
-        const scenarios::Branch branch{*options_.branch_after,
-                                       options_.branch_seed.value_or(wanted.seed)};
+        const explore::Branch branch{*options_.branch_after,
+                                     options_.branch_seed.value_or(wanted.seed)};
         TrialResult result =
             runner.run_branch(wanted.scenario, wanted.plan, wanted.seed, branch, level);
         if (branch.after > result.steps)
@@ -227,7 +226,7 @@ private:
         return result;
     }
 
-    void print(scenarios::TrialRunner& runner, const reports::Trial& trial,
+    void print(explore::TrialRunner& runner, const reports::Trial& trial,
                const Judgement& judgement, const Wanted& wanted, const Comparison& comparison) {
         const Look& look = streams_.look;
         if (options_.form == ReplayOptions::Form::chart) {
@@ -247,12 +246,12 @@ private:
         streams_.out.print(judgement_text(judgement, trial, look));
     }
 
-    ExitCode show_state(scenarios::TrialRunner& runner, const Wanted& wanted) {
+    ExitCode show_state(explore::TrialRunner& runner, const Wanted& wanted) {
         const auto change =
             runner.state_at(wanted.scenario, wanted.plan, wanted.seed, *options_.at);
         if (!change) {
-            const TrialResult result = runner.run(wanted.scenario, wanted.plan, wanted.seed,
-                                                  scenarios::Level::fingerprint);
+            const TrialResult result =
+                runner.run(wanted.scenario, wanted.plan, wanted.seed, explore::Level::fingerprint);
             throw UsageError(fmt::format("--at: found '{}', allowed is a step from 1 to {}",
                                          *options_.at, result.steps));
         }

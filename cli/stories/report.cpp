@@ -21,10 +21,10 @@ namespace redeliver::cli {
 
 namespace {
 
+using explore::TrialResult;
 using reports::Trace;
 using scenarios::Case;
 using scenarios::Scenario;
-using scenarios::TrialResult;
 
 constexpr const char* case_file = "case.json";
 constexpr const char* trace_file = "trace.jsonl";
@@ -46,7 +46,7 @@ public:
 private:
     Trace read_trace() const {
         if (options_.seed || options_.window || !options_.settings.empty() ||
-            options_.hints == scenarios::Hints::hidden)
+            options_.hints == explore::Hints::hidden)
             throw UsageError(
                 fmt::format("{} is a trace: --seed, --set, --steps, --around and "
                             "--no-hints are of stories and cases",
@@ -98,24 +98,23 @@ private:
     }
 
     Case ran(const Scenario& scenario, const scenarios::Plan& plan, std::uint64_t seed) {
-        return make_case(scenario, plan, seed,
-                         runner_.run(scenario, plan, seed, scenarios::Level::everything));
+        return explore::make_case(scenario, plan, seed,
+                                  runner_.run(scenario, plan, seed, explore::Level::everything));
     }
 
     std::optional<reports::WhyBroken> why(const Case& of) {
         if (options_.explaining.length().count() <= 0) return {};
         const TrialResult result =
-            runner_.run(of.scenario, of.plan, of.seed, scenarios::Level::ledger);
+            runner_.run(of.scenario, of.plan, of.seed, explore::Level::ledger);
         const auto promise = first_broken(of.scenario, result);
         // Of what a story does not speak, it may break.
-        if (!promise ||
-            scenarios::expected_of(of.scenario, *promise) == scenarios::Expected::nothing)
+        if (!promise || explore::expected_of(of.scenario, *promise) == explore::Expected::nothing)
             return {};
         const auto breakage = breakage_of(result, of.plan, *promise);
         if (!breakage) return {};
-        return reports::WhyBroken{*promise, scenarios::explain(runner_, of, *breakage,
-                                                               {.patience = options_.explaining,
-                                                                .hints = options_.hints})};
+        return reports::WhyBroken{
+            *promise, explore::explain(runner_, of, *breakage,
+                                       {.patience = options_.explaining, .hints = options_.hints})};
     }
 
     void write(const std::string& name, const std::string& text) {
@@ -127,7 +126,7 @@ private:
 
     const ReportOptions& options_;
     Streams& streams_;
-    scenarios::TrialRunner runner_;
+    explore::TrialRunner runner_;
     bool is_story_ = false;  ///< And no case: then its seed shows the trial as well.
 };
 

@@ -24,10 +24,10 @@ struct ReportOptions {
     std::optional<reports::TraceWindow> window = {};
     std::filesystem::path folder;
     std::vector<const reports::Export*> forms;
-    scenarios::Hints hints = scenarios::Hints::given;
+    explore::Hints hints = explore::Hints::given;
     reports::WindowSize window_size = reports::WindowSize::fitted;
     /// The budget of each half of an explanation: for the trial, and for the whole story.
-    scenarios::Patience explaining = explore::brief;
+    explore::Patience explaining = explore::brief;
 };
 
 /// `redeliver report`: a trial as files for browsers and other tools. Of a story or a case it also

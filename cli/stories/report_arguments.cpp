@@ -51,11 +51,11 @@ ReportArguments::ReportArguments(Syntax command) {
 ReportOptions ReportArguments::options() const {
     if (folder_.empty()) throw UsageError("--out: found '', allowed is a folder");
     ReportOptions options{.what = what_, .settings = settings_, .folder = folder_, .forms = {}};
-    if (no_hints_) options.hints = scenarios::Hints::hidden;
+    if (no_hints_) options.hints = explore::Hints::hidden;
     if (seed_) options.seed = parse_number("--seed", *seed_, {});
     if (explain_seconds_) {
         const auto seconds = parse_number("--explain-seconds", *explain_seconds_, {.most = 86'400});
-        options.explaining = {.events = scenarios::Patience::any_events,
+        options.explaining = {.events = explore::Patience::any_events,
                               .time = std::chrono::milliseconds(seconds * 1'000 / 2)};
     }
     if (steps_) options.window_size = reports::WindowSize::exact;

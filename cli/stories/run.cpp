@@ -18,12 +18,14 @@
 #include "cli/io/progress.h"
 #include "cli/results/shard.h"
 #include "cli/search/bench.h"
-#include "cli/search/forecast.h"
+#include "cli/search/overload_warning.h"
 #include "cli/stories/findings.h"
+#include "explore/explain/forecast.h"
 #include "explore/search/campaign.h"
 #include "explore/search/enumeration.h"
 #include "explore/search/exploration_judgement.h"
 #include "explore/search/seed_counts.h"
+#include "explore/sweep/overload.h"
 #include "reports/campaign/bug_bench.h"
 #include "reports/campaign/catalogue_screen.h"
 #include "reports/campaign/load_text.h"
@@ -40,8 +42,8 @@ namespace redeliver::cli {
 
 namespace {
 
+using explore::StoryResult;
 using scenarios::Scenario;
-using scenarios::StoryResult;
 
 /// Whether the setting says that the system lacks something: `database.unique_reply=absent`.
 bool removes_a_safeguard(const Scenario& story, const std::string& setting) {
@@ -127,11 +129,11 @@ private:
         if (seeds == results_.end() || Interruption::has_come()) return {};
         const Scenario& story =
             stories_[static_cast<std::size_t>(seeds - results_.begin())].scenario;
-        const auto strategy = enumerate(story, {.variants = {scenarios::FaultVariant::crash}});
-        const scenarios::Exploration crashes =
-            scenarios::explore(story, *strategy, {.jobs = options_.jobs});
-        has_headline_failed_ =
-            judge(story, crashes, 0).outcome != scenarios::Conclusion::as_expected;
+        const auto strategy =
+            explore::enumerate(story, {.variants = {scenarios::FaultVariant::crash}});
+        const explore::Exploration crashes =
+            explore::explore(story, *strategy, {.jobs = options_.jobs});
+        has_headline_failed_ = judge(story, crashes, 0).outcome != explore::Conclusion::as_expected;
         streams_.has_violation |= has_headline_failed_;
         return reports::headline_promises(story, *seeds, crashes, streams_.look) + "\n";
     }
@@ -150,8 +152,8 @@ private:
                 const auto counts = run_seeds(story.scenario, campaign_options(story, &journal));
                 progress_.end(counts.seeds);
                 trials += counts.seeds;
-                for (const scenarios::PromiseResult& promise : counts.promises)
-                    if (promise.expected == scenarios::Expected::holds && promise.violated > 0)
+                for (const explore::PromiseResult& promise : counts.promises)
+                    if (promise.expected == explore::Expected::holds && promise.violated > 0)
                         broken.push_back(fmt::format("{} in {}", promise.name, story.folder));
             } catch (const sim::PlanError& error) {
                 throw UsageError(fmt::format("{}: {}", story.argument, refusal_of(error)));
@@ -164,7 +166,8 @@ private:
 
     /// An overloaded story is skipped, unless the user has chosen its seeds.
     bool is_spared(const Selected& story) const {
-        return !story.seed && !options_.seeds && spares_trials(story.scenario, seeds_of(story));
+        return !story.seed && !options_.seeds &&
+               explore::spares_trials(load_of(story.scenario), seeds_of(story));
     }
 
     static std::string refusal_of(const sim::PlanError& error) {
@@ -211,7 +214,7 @@ private:
         for (const Selected& story : stories_)
             if (!is_spared(story))
                 seconds +=
-                    seconds_for(story.scenario, seeds_of(story)) /
+                    explore::seconds_for(story.scenario, seeds_of(story)) /
                     static_cast<double>(std::min<std::uint64_t>(options_.jobs, seeds_of(story)));
         seconds /= static_cast<double>(shards());
         if (seconds < long_wait) return;
@@ -231,7 +234,7 @@ private:
         writing_.attempt(print);
     }
 
-    void attend(const scenarios::Whereabouts& trial) {
+    void attend(const explore::Whereabouts& trial) {
         Interruption::check();
         progress_.attend(trial);
     }
@@ -247,25 +250,24 @@ private:
     }
 
     /// Of a story of which nothing was tried.
-    static StoryResult untried(const Selected& story, scenarios::Surprise why, std::string detail) {
+    static StoryResult untried(const Selected& story, explore::Surprise why, std::string detail) {
         StoryResult unproven;
         unproven.surprises = {{why, story.scenario.name, std::move(detail), {}}};
         return unproven;
     }
 
-    scenarios::CampaignOptions campaign_options(const Selected& story,
-                                                scenarios::Journal* journal) {
+    explore::CampaignOptions campaign_options(const Selected& story, explore::Journal* journal) {
         return {.first_seed = story.seed.value_or(options_.first_seed),
                 .seeds = seeds_of(story),
                 .jobs = options_.jobs,
                 .progress = [this](std::uint64_t done) { progress_.update(done); },
-                .attend = [this](const scenarios::Whereabouts& trial) { attend(trial); },
+                .attend = [this](const explore::Whereabouts& trial) { attend(trial); },
                 .journal = journal};
     }
 
     StoryResult merged(const Selected& story) {
         Merge::Story journal(*options_.merge, static_cast<std::uint64_t>(&story - stories_.data()));
-        StoryResult result = run_story(story.scenario, campaign_options(story, &journal));
+        StoryResult result = explore::run_story(story.scenario, campaign_options(story, &journal));
         // Fewer seeds would be judged as an interrupted run, which may pass.
         if (result.seeds != seeds_of(story))
             throw UsageError(fmt::format("{}: found {} seeds in the journals, expected {}",
@@ -276,19 +278,20 @@ private:
 
     StoryResult campaign(const Selected& story) {
         if (is_spared(story))
-            return untried(story, scenarios::Surprise::overloaded,
+            return untried(story, explore::Surprise::overloaded,
                            reports::load_text(load_of(story.scenario)));
         try {
-            StoryResult result = options_.merge
-                                     ? merged(story)
-                                     : run_story(story.scenario, campaign_options(story, nullptr));
+            StoryResult result =
+                options_.merge
+                    ? merged(story)
+                    : explore::run_story(story.scenario, campaign_options(story, nullptr));
             // One trial is judged as `replay` does: what takes many to be shown is not missing.
-            if (story.seed) std::erase_if(result.surprises, scenarios::takes_many_trials);
+            if (story.seed) std::erase_if(result.surprises, explore::takes_many_trials);
             return result;
         } catch (const sim::PlanError& error) {  // The other stories are judged all the same.
             const std::string why = refusal_of(error);
             refused_.push_back(fmt::format("{}: {}", story.argument, why));
-            return untried(story, scenarios::Surprise::no_fault_struck, why);
+            return untried(story, explore::Surprise::no_fault_struck, why);
         }
     }
 
@@ -331,7 +334,7 @@ private:
         // If one breaks, it only distracts from the cause.
         const bool breaks = result.is_wrong() || !story.scenario.expect.breaks.empty();
         for (const std::string& setting :
-             without_effect(story.scenario, result.first_seed, result.seeds))
+             explore::without_effect(story.scenario, result.first_seed, result.seeds))
             if (!breaks || !removes_a_safeguard(story.scenario, setting))
                 notes.push_back(
                     fmt::format("{} has no effect here{}", setting,
@@ -340,14 +343,14 @@ private:
     }
 
     /// Of a story of the user's own that is green.
-    std::optional<scenarios::Guards> guards_of(const Selected& story,
-                                               const StoryResult& result) const {
+    std::optional<explore::Guards> guards_of(const Selected& story,
+                                             const StoryResult& result) const {
         if (!is_file(story.argument) || !result.as_expected() ||
             !story.scenario.expect.breaks.empty())
             return {};
         const Written written(story, options_.settings);
-        return cli::guards_of(story.scenario, result.first_seed, result.seeds,
-                              [&](std::string_view path) { return written.has(path); });
+        return explore::guards_of(story.scenario, result.first_seed, result.seeds,
+                                  [&](std::string_view path) { return written.has(path); });
     }
 
     /// What is told of every story. Whatever was unexpected is run again and explained here.
@@ -358,9 +361,8 @@ private:
             text += told.text;
             told_of.push_back({stories_[i].scenario, results_[i], std::move(told.findings),
                                command(stories_[i]), guards_[i]});
-            for (const scenarios::PromiseResult& promise : results_[i].promises)
-                if (promise.expected != scenarios::Expected::nothing &&
-                    promise.first_violating_seed)
+            for (const explore::PromiseResult& promise : results_[i].promises)
+                if (promise.expected != explore::Expected::nothing && promise.first_violating_seed)
                     told_of.back().replays.push_back(
                         {std::string(promise.name),
                          findings_.by_seed("replay", stories_[i], *promise.first_violating_seed)});
@@ -444,9 +446,9 @@ private:
     Findings findings_;
     reports::RunTotals totals_;
     std::vector<StoryResult> results_;
-    std::vector<std::optional<scenarios::Guards>> guards_;  ///< Of each.
+    std::vector<std::optional<explore::Guards>> guards_;  ///< Of each.
     std::vector<std::string> refused_;  ///< Stories with an impossible fault, and why it is.
-    std::optional<scenarios::BugBench> bugs_;
+    std::optional<explore::BugBench> bugs_;
     bool has_headline_failed_ = false;
 };
 

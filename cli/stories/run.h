@@ -31,8 +31,8 @@ struct RunOptions {
     std::optional<std::string> folder;
     Talk talk = Talk::normal;
     /// To find out why promises broke, of all stories together; 0 finds out nothing.
-    scenarios::Patience explaining;
-    scenarios::Hints hints = scenarios::Hints::given;
+    explore::Patience explaining;
+    explore::Hints hints = explore::Hints::given;
     /// With a folder only: whether the planted bugs are hunted as well.
     enum class Bugs : std::uint8_t { left_alone, hunted } bugs = Bugs::left_alone;
     /// Runs only this shard, into a journal in `folder`.

@@ -11,7 +11,7 @@
 #include "explore/trial/thread_pool.h"
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -236,4 +236,4 @@ BugBench bench_bugs(const BugBenchOptions& options) {
     return Bench(options).run();
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -10,7 +10,7 @@
 #include "explore/bugs/planted_bug.h"
 #include "scenarios/story/case.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 struct BugBenchOptions {
     std::vector<const PlantedBug*> bugs;
@@ -78,4 +78,4 @@ struct BugBench {
 /// All but the times is the same whatever the number of jobs.
 BugBench bench_bugs(const BugBenchOptions& options);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

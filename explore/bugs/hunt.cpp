@@ -11,7 +11,7 @@
 #include "scenarios/format/codec.h"
 #include "sim/fault_table.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -112,4 +112,4 @@ Counted count_shown(TrialRunner& runner, const PlantedBug& bug, Strategy& strate
     return counted;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

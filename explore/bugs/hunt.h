@@ -8,7 +8,7 @@
 #include "explore/trial/trial.h"
 #include "scenarios/story/case.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// What came of letting a strategy look for a planted bug.
 struct HuntResult {
@@ -41,4 +41,4 @@ struct Counted {
 Counted count_shown(TrialRunner& runner, const PlantedBug& bug, Strategy& strategy,
                     std::uint64_t trials);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -7,7 +7,7 @@
 #include "explore/search/priority.h"
 #include "explore/search/seeded.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -68,4 +68,4 @@ std::unique_ptr<Strategy> fault_free_seeds(const Scenario& scenario, std::uint64
     return random_seeds(calm, first_seed);
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

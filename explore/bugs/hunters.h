@@ -9,7 +9,7 @@
 #include "explore/bugs/planted_bug.h"
 #include "explore/search/strategy.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// A strategy as it is let loose on planted bugs.
 struct Hunter {
@@ -32,4 +32,4 @@ const Hunter* find_hunter(std::string_view name);
 /// Seed after seed without any fault.
 std::unique_ptr<Strategy> fault_free_seeds(const Scenario& scenario, std::uint64_t first_seed);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -14,7 +14,7 @@
 #include "scenarios/story/embedded.h"
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -119,4 +119,4 @@ const std::vector<PlantedBug>& planted_bugs() {
     return bugs;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

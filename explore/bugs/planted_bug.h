@@ -8,9 +8,10 @@
 #include <string_view>
 #include <vector>
 
+#include "explore/trial/story_names.h"
 #include "scenarios/story/scenario.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// What it takes for a mistake to break its promise.
 enum class Needs : std::uint8_t {
@@ -52,4 +53,4 @@ const std::vector<Scenario>& bug_bases();
 /// explore/bugs/planted-bugs.json, embedded in the binary.
 const std::vector<PlantedBug>& planted_bugs();
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -9,8 +9,6 @@
 namespace redeliver::explore {
 namespace {
 
-using scenarios::Site;
-
 bool is_about_a_message(const Site& site) {
     const sim::Subject subject = site.address.subject;
     return subject != sim::Subject::none && sim::series_of(subject) != sim::node_series;
@@ -46,13 +44,13 @@ void keep_fault_window_open(scenarios::Scenario& story, sim::Instant crash) {
         std::max(faults_until(story), crash.time_since_epoch() + sim::Crash{}.restart_after);
 }
 
-bool is_conclusive(const scenarios::TrialResult& result) {
+bool is_conclusive(const TrialResult& result) {
     return result.ending == sim::Ending::settled || result.ending == sim::Ending::quiet;
 }
 
-CrashPoints crash_points(const scenarios::BaseTrial& base, std::string_view nodes) {
+CrashPoints crash_points(const BaseTrial& base, std::string_view nodes) {
     const scenarios::Recording& recording = base.recording();
-    const std::vector<Site> sites = scenarios::all_sites_of(recording);
+    const std::vector<Site> sites = all_sites_of(recording);
     const auto first = std::ranges::find_if(sites, is_about_a_message);
     if (first == sites.end()) return {};
     CrashPoints found{.message = std::string(recording.text(first->address.subject)), .points = {}};
@@ -89,22 +87,22 @@ CrashPoints crash_points(const scenarios::BaseTrial& base, std::string_view node
     return found;
 }
 
-std::vector<sim::Fault> every_crash(const scenarios::BaseTrial& base, std::string_view nodes) {
+std::vector<sim::Fault> every_crash(const BaseTrial& base, std::string_view nodes) {
     std::vector<sim::Fault> crashes;
-    for (const Site& site : scenarios::sites_of(base.recording())) {
+    for (const Site& site : sites_of(base.recording())) {
         if (!base.recording().text(site.performer).starts_with(nodes)) continue;
-        for (const sim::Point point : scenarios::points_of(site.what))
+        for (const sim::Point point : points_of(site.what))
             if (applies(scenarios::FaultVariant::crash, site, point))
                 crashes.push_back(base.fault(site, {.point = point}));
     }
     return crashes;
 }
 
-std::vector<CrashOutcome> try_crashes(const scenarios::BaseTrial& base, const CrashPoints& points) {
-    scenarios::TrialRunner runner;
+std::vector<CrashOutcome> try_crashes(const BaseTrial& base, const CrashPoints& points) {
+    TrialRunner runner;
     const auto run = [&](const sim::Fault& crash) -> std::optional<properties::Outcomes> {
-        const scenarios::TrialResult result = runner.run(
-            base.scenario(), {base.messages(), {crash}}, base.seed(), scenarios::Level::ledger);
+        const TrialResult result =
+            runner.run(base.scenario(), {base.messages(), {crash}}, base.seed(), Level::ledger);
         if (!result.inert_faults.empty() || !is_conclusive(result)) return {};
         return result.outcomes;
     };

@@ -41,10 +41,10 @@ struct CrashPoints {
 
 /// Returns the crash points of the nodes whose names start with `nodes`, up to about 40. Simulated
 /// users are left out.
-CrashPoints crash_points(const scenarios::BaseTrial& base, std::string_view nodes = {});
+CrashPoints crash_points(const BaseTrial& base, std::string_view nodes = {});
 
 /// A crash before, during and after each step of the nodes whose names start with `nodes`.
-std::vector<sim::Fault> every_crash(const scenarios::BaseTrial& base, std::string_view nodes);
+std::vector<sim::Fault> every_crash(const BaseTrial& base, std::string_view nodes);
 
 /// One row of the table of `explore --by-step`: the outcomes of a crash before and after a step.
 struct CrashOutcome {
@@ -53,7 +53,7 @@ struct CrashOutcome {
     std::optional<properties::Outcomes> before;
     std::optional<properties::Outcomes> after;
 };
-std::vector<CrashOutcome> try_crashes(const scenarios::BaseTrial& base, const CrashPoints& points);
+std::vector<CrashOutcome> try_crashes(const BaseTrial& base, const CrashPoints& points);
 
 /// Extends the time in which faults may fire, just enough to cover a crash at this time and the
 /// restart. A longer window would prolong a trial that never settles, and so multiply its
@@ -61,6 +61,6 @@ std::vector<CrashOutcome> try_crashes(const scenarios::BaseTrial& base, const Cr
 void keep_fault_window_open(scenarios::Scenario& story, sim::Instant crash);
 
 /// Whether the trial ran to its end, so that its outcomes are final.
-bool is_conclusive(const scenarios::TrialResult& result);
+bool is_conclusive(const TrialResult& result);
 
 }  // namespace redeliver::explore

@@ -15,7 +15,6 @@ namespace redeliver::explore {
 namespace {
 
 using namespace std::chrono_literals;
-using scenarios::Site;
 using sim::StepNumber;
 
 /// A place at which a process can crash.
@@ -50,9 +49,8 @@ public:
         : lesson_(lesson),
           paused_(paused),
           visit_(visit),
-          result_(
-              runner_.run(paused.scenario, paused.plan, lesson_seed, scenarios::Level::everything)),
-          sites_(scenarios::all_sites_of(recording())) {
+          result_(runner_.run(paused.scenario, paused.plan, lesson_seed, Level::everything)),
+          sites_(all_sites_of(recording())) {
         for (StepNumber step = 1; step <= recording().steps.size(); ++step)
             if (recording().steps[step - 1].as<sim::FaultFired>() != nullptr)
                 faults_.push_back(step);
@@ -163,8 +161,7 @@ private:
         const scenarios::Scenario story =
             story_with({point.when, sim::Crash{}, name}, point.last_shared);
         scenarios::Plan plan{paused_.plan.messages, story.faults.pinned};
-        scenarios::TrialResult result =
-            runner_.run(story, plan, lesson_seed, scenarios::Level::everything);
+        TrialResult result = runner_.run(story, plan, lesson_seed, Level::everything);
         if (!result.inert_faults.empty() || !is_conclusive(result) ||
             !begin_alike(recording().steps, result.recording->steps, point.last_shared))
             return false;
@@ -178,8 +175,8 @@ private:
     const Lesson& lesson_;
     const LessonTrial& paused_;
     const std::function<bool(const Kill&)>& visit_;
-    scenarios::TrialRunner runner_;
-    scenarios::TrialResult result_;
+    TrialRunner runner_;
+    TrialResult result_;
     std::vector<Site> sites_;
     /// The steps at which the faults of the paused trial fire.
     std::vector<StepNumber> faults_;

@@ -21,7 +21,7 @@ struct Kill {
     /// The trial with the crash. Its story lists the crash under `faults.pinned`, so `replay` can
     /// run it.
     LessonTrial trial;
-    scenarios::TrialResult result;
+    TrialResult result;
 };
 
 /// For each process that the lesson shows, and each of the ascending steps in `pauses`, visits the

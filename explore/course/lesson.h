@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "explore/trial/story_names.h"
 #include "scenarios/json/value.h"
 #include "scenarios/story/embedded.h"
 #include "scenarios/story/fault_kinds.h"

@@ -18,7 +18,6 @@ namespace {
 
 using properties::Holds;
 using scenarios::Scenario;
-using scenarios::TrialResult;
 
 /// The limit on messages in a lesson's story. It is low because the page holds every trial, and
 /// shows it step by step.
@@ -77,7 +76,7 @@ private:
     }
 
     std::size_t add(const Scenario& scenario, scenarios::Plan plan) {
-        last_ = runner_.run(scenario, plan, lesson_seed, scenarios::Level::everything);
+        last_ = runner_.run(scenario, plan, lesson_seed, Level::everything);
         if (!is_conclusive(last_)) contradict("one of its trials hits a limit before it ends");
         return result_.trials.add(lesson_trial(lesson_, scenario, std::move(plan), last_),
                                   last_.fingerprint);
@@ -96,7 +95,7 @@ private:
         const Scenario scenario = story(lesson_.story, settings);
         LessonTrials::Form form{.options = options, .trial = add_story(scenario)};
         if (lesson_.crash) {
-            const scenarios::BaseTrial base(scenario, lesson_seed);
+            const BaseTrial base(scenario, lesson_seed);
             Scenario baseline = scenario;
             baseline.faults.pinned.clear();
             baseline.faults.random.clear();
@@ -119,12 +118,12 @@ private:
 
     /// Crashes the nodes whose names start with `nodes` before, during and after each step.
     LessonTrials::CrashProof try_every_crash(const Scenario& scenario, const std::string& nodes) {
-        const scenarios::BaseTrial base(scenario, lesson_seed);
+        const BaseTrial base(scenario, lesson_seed);
         LessonTrials::CrashProof proof;
         for (const sim::Fault& crash : every_crash(base, nodes)) {
             const scenarios::Plan plan{base.messages(), {crash}};
             const TrialResult result =
-                runner_.run(base.scenario(), plan, lesson_seed, scenarios::Level::everything);
+                runner_.run(base.scenario(), plan, lesson_seed, Level::everything);
             if (!result.inert_faults.empty()) continue;
             if (!is_conclusive(result)) contradict("a crash makes its trial hit a limit");
             ++proof.tried;
@@ -185,9 +184,8 @@ private:
             if (named_item(lesson_, last_.reached, path, "rare path").count == 0)
                 contradict(fmt::format("the right form does not reach {}", path));
 
-        const auto strategy =
-            scenarios::enumerate(repaired, {.seed = lesson_seed, .variants = prove.only});
-        const scenarios::Exploration all = scenarios::explore(repaired, *strategy, {.jobs = jobs_});
+        const auto strategy = enumerate(repaired, {.seed = lesson_seed, .variants = prove.only});
+        const Exploration all = explore(repaired, *strategy, {.jobs = jobs_});
         result_.proof.faults = all.scope.singles_tried;
         if (all.inconclusive > 0)
             contradict(fmt::format("{} single faults end inconclusively", all.inconclusive));
@@ -211,7 +209,7 @@ private:
     const Lesson& lesson_;
     const FindStory& find_story_;
     std::uint32_t jobs_;
-    scenarios::TrialRunner runner_;
+    TrialRunner runner_;
     TrialResult last_;
     LessonTrials result_;
 };

@@ -15,7 +15,7 @@ bool LessonTrial::violates(const std::string& promise) const {
 }
 
 LessonTrial lesson_trial(const Lesson& lesson, const scenarios::Scenario& scenario,
-                         scenarios::Plan plan, const scenarios::TrialResult& result) {
+                         scenarios::Plan plan, const TrialResult& result) {
     const std::size_t fired = plan.faults.size() - result.inert_faults.size();
     LessonTrial trial{scenario, std::move(plan), result.outcomes,
                       {},       fired,           fate_of(result.outcomes)};

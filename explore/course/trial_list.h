@@ -39,7 +39,7 @@ struct LessonTrial {
 
 /// Checks the lesson's promises on a trial that was recorded with `Level::everything`.
 LessonTrial lesson_trial(const Lesson& lesson, const scenarios::Scenario& scenario,
-                         scenarios::Plan plan, const scenarios::TrialResult& result);
+                         scenarios::Plan plan, const TrialResult& result);
 
 /// The trials of a page. Many crashes and settings lead to the same trial, which is kept once.
 class TrialList {

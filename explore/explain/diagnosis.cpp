@@ -10,16 +10,15 @@ namespace {
 
 /// Reruns the trial without each fault in turn, to see which faults the violation needs. Stops when
 /// it has used the events of the `brief` budget.
-std::vector<scenarios::FaultNeed> fault_needs(scenarios::TrialRunner& runner,
-                                              const scenarios::Case& whole,
-                                              const scenarios::PromiseVerdict& broken) {
-    using Need = scenarios::FaultNeed::Need;
-    std::vector<scenarios::FaultNeed> needs;
+std::vector<FaultNeed> fault_needs(TrialRunner& runner, const scenarios::Case& whole,
+                                   const scenarios::PromiseVerdict& broken) {
+    using Need = FaultNeed::Need;
+    std::vector<FaultNeed> needs;
     const std::uint64_t last_event = runner.events() + brief.events;
     scenarios::Plan plan = whole.plan;
     while (needs.size() < whole.plan.faults.size() && runner.events() < last_event) {
-        plan.faults = scenarios::without_faults(whole.plan.faults, {needs.size()});
-        const auto result = runner.run(whole.scenario, plan, whole.seed, scenarios::Level::ledger);
+        plan.faults = without_faults(whole.plan.faults, {needs.size()});
+        const auto result = runner.run(whole.scenario, plan, whole.seed, Level::ledger);
         const properties::Verdict& without = verdict_of(result, broken.name);
         const bool still_breaks = without.holds == properties::Holds::violated &&
                                   without.subject == broken.verdict.subject;
@@ -30,21 +29,20 @@ std::vector<scenarios::FaultNeed> fault_needs(scenarios::TrialRunner& runner,
 
 }  // namespace
 
-std::vector<std::vector<scenarios::SurpriseReport>> surprises_by_seed(
-    const scenarios::Scenario& story, const scenarios::StoryResult& result) {
-    std::map<std::pair<bool, std::uint64_t>, std::vector<scenarios::SurpriseReport>> sorted;
-    for (const scenarios::SurpriseReport& surprise : result.surprises)
+std::vector<std::vector<SurpriseReport>> surprises_by_seed(const scenarios::Scenario& story,
+                                                           const StoryResult& result) {
+    std::map<std::pair<bool, std::uint64_t>, std::vector<SurpriseReport>> sorted;
+    for (const SurpriseReport& surprise : result.surprises)
         sorted[{!surprise.seed, surprise.seed.value_or(0)}].push_back(surprise);
-    std::vector<std::vector<scenarios::SurpriseReport>> groups;
+    std::vector<std::vector<SurpriseReport>> groups;
     groups.reserve(sorted.size());
     for (auto& [seed, surprises] : sorted) groups.push_back(std::move(surprises));
 
-    const auto is_implied = [&](const scenarios::SurpriseReport& each) {
-        return each.what == scenarios::Surprise::promise_broken &&
-               system_of(story).is_implied(each.name);
+    const auto is_implied = [&](const SurpriseReport& each) {
+        return each.what == Surprise::promise_broken && outline_of(story).implies(each.name);
     };
-    const auto is_own = [&](const scenarios::SurpriseReport& each) {
-        return each.what == scenarios::Surprise::promise_broken && !is_implied(each);
+    const auto is_own = [&](const SurpriseReport& each) {
+        return each.what == Surprise::promise_broken && !is_implied(each);
     };
     if (std::ranges::none_of(result.surprises, is_implied)) return groups;
     for (auto& group : groups) std::ranges::stable_partition(group, is_own);
@@ -54,26 +52,25 @@ std::vector<std::vector<scenarios::SurpriseReport>> surprises_by_seed(
 
 RecordedTrial Investigator::record(const scenarios::Scenario& story, std::uint64_t seed) {
     scenarios::Plan plan = plan_of(runner_, story, seed);
-    scenarios::TrialResult result = runner_.run(story, plan, seed, scenarios::Level::everything);
+    TrialResult result = runner_.run(story, plan, seed, Level::everything);
     return {std::move(plan), std::move(result)};
 }
 
 Diagnosis Investigator::diagnose(const scenarios::Scenario& story,
-                                 std::vector<scenarios::SurpriseReport> surprises, bool explains) {
+                                 std::vector<SurpriseReport> surprises, bool explains) {
     Diagnosis found{.surprises = std::move(surprises)};
-    const scenarios::SurpriseReport& first = found.surprises.front();
+    const SurpriseReport& first = found.surprises.front();
     if (!first.seed) return found;
     const std::uint64_t seed = *first.seed;
     const RecordedTrial& trial = found.trial.emplace(record(story, seed));
-    if (!explains || first.what != scenarios::Surprise::promise_broken ||
-        left_.length().count() <= 0)
+    if (!explains || first.what != Surprise::promise_broken || left_.length().count() <= 0)
         return found;
 
-    scenarios::Patience patience = brief;
+    Patience patience = brief;
     patience.events = std::min(brief.events, left_.events);
     // Shrinking gets a third of the time, so that some is left to find the causes.
     if (left_.time) patience.time = *left_.time / 3;
-    spend(story, [&](scenarios::TrialRunner& runner) {
+    spend(story, [&](TrialRunner& runner) {
         found.explained = explain_briefly(runner, make_case(story, trial.plan, seed, trial.result),
                                           first.name, patience, hints_);
         if (found.explained)
@@ -84,11 +81,11 @@ Diagnosis Investigator::diagnose(const scenarios::Scenario& story,
 }
 
 void Investigator::spend(const scenarios::Scenario& story,
-                         const std::function<void(scenarios::TrialRunner&)>& work) {
+                         const std::function<void(TrialRunner&)>& work) {
     using Clock = std::chrono::steady_clock;
     const auto began = Clock::now();
     const std::uint64_t first_event = runner_.events();
-    const scenarios::Patience whole = left_;
+    const Patience whole = left_;
     const auto count_down = [&] {
         const auto taken = std::chrono::ceil<std::chrono::milliseconds>(Clock::now() - began);
         if (whole.time)
@@ -97,14 +94,14 @@ void Investigator::spend(const scenarios::Scenario& story,
             left_.events = whole.events - std::min(whole.events, runner_.events() - first_event);
         ran_out_ = left_.length().count() <= 0;
     };
-    runner_.attend([&](const scenarios::Whereabouts&) {
+    runner_.attend([&](const Whereabouts&) {
         count_down();
-        if (ran_out_ && whole.time) throw scenarios::Interrupted();
+        if (ran_out_ && whole.time) throw Interrupted();
         watch_(story, left_);
     });
     try {
         work(runner_);
-    } catch (const scenarios::Interrupted&) {  // NOLINT(bugprone-empty-catch)
+    } catch (const Interrupted&) {  // NOLINT(bugprone-empty-catch)
         // The caller keeps what was found by then.
     }
     runner_.attend({});

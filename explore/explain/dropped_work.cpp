@@ -9,7 +9,7 @@
 #include "explore/trial/judgement.h"
 #include "scenarios/format/codec.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -95,7 +95,7 @@ std::string first_loss(TrialRunner& runner, const Scenario& changed, InTurn load
 
 std::string work_dropped_by(TrialRunner& runner, const Scenario& story, const std::string& setting,
                             std::string_view promise) {
-    if (system_of(story).handler_steps().empty()) return {};
+    if (outline_of(story).handler_steps.empty()) return {};
     Scenario changed = story;
     apply_setting(changed, setting);
     const CappedTrials capped(runner, most_events_in_turn);
@@ -122,4 +122,4 @@ std::string work_dropped_by(TrialRunner& runner, const Scenario& story, const st
     return {};
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -5,7 +5,7 @@
 
 #include "explore/trial/trial.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Detects a change that keeps a promise only by not doing the work.
 /// A valid fix may skip a write that is stale, repeated, or would break a promise. So this check
@@ -20,4 +20,4 @@ namespace redeliver::scenarios {
 std::string work_dropped_by(TrialRunner& runner, const Scenario& story, const std::string& setting,
                             std::string_view promise);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -15,7 +15,7 @@
 #include "scenarios/json/pointer.h"
 #include "sim/fault_table.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -136,4 +136,4 @@ std::vector<std::string> settings_without_effect(const Scenario& story, const Sc
     return without;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

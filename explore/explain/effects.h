@@ -4,9 +4,10 @@
 #include <string>
 #include <vector>
 
+#include "explore/trial/story_names.h"
 #include "scenarios/story/scenario.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Finds the story's non-default settings that have no effect: every compared seed gives the same
 /// trial with the default value. Returns them in the syntax of `--set`.
@@ -15,4 +16,4 @@ namespace redeliver::scenarios {
 std::vector<std::string> settings_without_effect(const Scenario& story, const Scenario& beginning,
                                                  std::uint64_t first_seed, std::uint64_t seeds);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -19,7 +19,7 @@
 #include "sim/ensure.h"
 #include "sim/fault_table.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -143,7 +143,7 @@ private:
     /// durations in which the story differs from the defaults.
     void look_for_ways_out() {
         try_repair();
-        if (system_of(whole_story_).redesigns(breakage_.promise)) return;
+        if (outline_of(whole_story_).redesigns) return;
         std::vector<Knob> knobs = knobs_;
         std::erase_if(knobs, [&](const Knob& knob) {
             return helps_only_by_luck(knob) || !is_choice(broken_.scenario, knob.path);
@@ -261,7 +261,7 @@ private:
     }
 
     void complete(Prover& prover, const Variation& value, const Counterexample& rest) {
-        if (system_of(whole_story_).redesigns(breakage_.promise)) return;
+        if (outline_of(whole_story_).redesigns) return;
         std::vector<std::string> others;
         for (const Knob& knob : knobs_of(whole_story_))
             for (const std::string_view word : knob.words)
@@ -523,4 +523,4 @@ sim::FaultPlan without_faults(const sim::FaultPlan& all, const std::set<std::siz
     return others;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -15,7 +15,7 @@
 #include "properties/checking/verdict.h"
 #include "scenarios/story/case.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Whether a violation needs one fault of the plan in order to happen. Also used for the plan's
 /// schedule, which reorders concurrent steps.
@@ -82,4 +82,4 @@ Explanation explain(TrialRunner& runner, const Case& broken, const Breakage& bre
 /// Returns `all` without the faults at these zero-based positions.
 sim::FaultPlan without_faults(const sim::FaultPlan& all, const std::set<std::size_t>& positions);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -14,9 +14,9 @@ namespace redeliver::explore {
 /// A case that breaks a promise, shrunk and explained.
 struct ExplainedCase {
     scenarios::Case original;
-    scenarios::Shrunk shrunk;
-    scenarios::Explanation explanation;
-    scenarios::TrialResult result;  ///< The shrunk case's trial, with its recording.
+    Shrunk shrunk;
+    Explanation explanation;
+    TrialResult result;  ///< The shrunk case's trial, with its recording.
     /// Where the shrunk case was written. Without a file, reports cannot print commands for it.
     std::optional<std::string> file = {};
     /// Where the case's HTML page was written, with the step at which the page opens.
@@ -27,19 +27,23 @@ struct ExplainedCase {
 
 /// Shrinks a broken case and searches for changes that keep its promise. Returns nothing if the
 /// case does not break the promise that the options name.
-std::optional<ExplainedCase> explain_case(scenarios::TrialRunner& runner, scenarios::Case broken,
-                                          const scenarios::ShrinkOptions& shrinking,
-                                          const scenarios::ExplainOptions& explaining);
+std::optional<ExplainedCase> explain_case(TrialRunner& runner, scenarios::Case broken,
+                                          const ShrinkOptions& shrinking,
+                                          const ExplainOptions& explaining);
 
 /// The budget for an explanation that the user did not ask for: usually a second or two.
-inline constexpr scenarios::Patience brief = {.trials = 3'000, .events = 4'000'000, .time = {}};
+inline constexpr Patience brief = {.trials = 3'000, .events = 4'000'000, .time = {}};
 
 /// Shrinks and explains a case, with the budget `patience` for each phase. Pass `story` if a search
 /// has removed the story's own faults from the case.
-std::optional<ExplainedCase> explain_briefly(
-    scenarios::TrialRunner& runner, scenarios::Case broken, std::string promise,
-    const scenarios::Patience& patience, scenarios::Hints hints,
-    const scenarios::Scenario* story = nullptr,
-    scenarios::Simplify simplify = scenarios::Simplify::kinds_of_faults);
+std::optional<ExplainedCase> explain_briefly(TrialRunner& runner, scenarios::Case broken,
+                                             std::string promise, const Patience& patience,
+                                             Hints hints,
+                                             const scenarios::Scenario* story = nullptr,
+                                             Simplify simplify = Simplify::kinds_of_faults);
+
+/// Keeps the fixes, but describes the trial that was found in place of the shrunk one, so that the
+/// names and times are those of its replay.
+void describe_original(TrialRunner& runner, ExplainedCase& explained);
 
 }  // namespace redeliver::explore

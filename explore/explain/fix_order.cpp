@@ -7,7 +7,7 @@
 
 #include "explore/trial/judgement.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -55,4 +55,4 @@ void prefer_undoing(std::vector<Variation>& fixes, const std::vector<std::string
     });
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

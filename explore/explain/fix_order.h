@@ -7,7 +7,7 @@
 #include "explore/explain/variation.h"
 
 /// The order of proven fixes. Most reports print only the first.
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Whether a good fix for the `explained` promise must also repair `other`, when one trial breaks
 /// both. If `explained` is under `holds`, the promises under `breaks` are accepted and need no fix.
@@ -23,4 +23,4 @@ void put_smallest_first(std::vector<Variation>& fixes);
 /// `settings`.
 void prefer_undoing(std::vector<Variation>& fixes, const std::vector<std::string>& settings);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -11,7 +11,7 @@
 #include "scenarios/json/bad_input.h"
 #include "sim/fault_table.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -123,4 +123,4 @@ std::optional<Guards> find_guards(const Scenario& scenario, std::uint64_t first_
     return GuardSearch(scenario, std::move(guards)).run(first_seed, seeds);
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -7,9 +7,10 @@
 #include <string_view>
 #include <vector>
 
+#include "explore/trial/story_names.h"
 #include "scenarios/story/scenario.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Safeguards that a story gets by default, and without which one of its promises breaks.
 struct Guards {
@@ -27,4 +28,4 @@ std::optional<Guards> find_guards(const Scenario& scenario, std::uint64_t first_
                                   std::uint64_t seeds,
                                   const std::function<bool(std::string_view path)>& is_written);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

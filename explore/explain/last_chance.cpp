@@ -6,7 +6,7 @@
 #include "explore/shrink/breakage.h"
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -98,4 +98,4 @@ LastChance find_last_chance(TrialRunner& runner, const Case& broken, const Trial
     return is_far ? back.by_halves() : back.step_by_step();
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

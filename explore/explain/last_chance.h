@@ -7,7 +7,7 @@
 #include "explore/trial/trial_budget.h"
 #include "scenarios/story/case.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// The last step of a trial after which things could still have turned out well: some future from
 /// there on keeps the promise, and after no later step does any that was tried.
@@ -36,4 +36,4 @@ struct LastChance {
 LastChance find_last_chance(TrialRunner& runner, const Case& broken, const TrialResult& result,
                             const std::string& promise, TrialBudget& budget);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

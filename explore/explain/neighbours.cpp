@@ -7,7 +7,7 @@
 #include "scenarios/json/bad_input.h"
 #include "sim/fault_table.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -114,4 +114,4 @@ void visit_neighbours(TrialRunner& runner, const Case& of, const TrialResult& re
     }
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

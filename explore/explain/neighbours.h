@@ -10,7 +10,7 @@
 #include "explore/trial/trial.h"
 #include "scenarios/story/case.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// One change to a case: either a fault is removed, or a setting gets another value.
 struct OneChange {
@@ -50,4 +50,4 @@ void visit_neighbours(TrialRunner& runner, const Case& of, const TrialResult& re
                       const std::vector<Variation>& passing,
                       const std::function<void(const Neighbour&)>& visit);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

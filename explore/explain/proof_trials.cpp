@@ -10,7 +10,7 @@
 #include "scenarios/format/codec.h"
 #include "scenarios/json/bad_input.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -39,7 +39,7 @@ std::set<FaultClass> classes_in(const Scenario& story) {
     for (const sim::Fault& fault : story.faults.pinned) all.insert(class_of(fault, members));
     for (const auto& [kind, intensity] : story.faults.random) {
         if (intensity.most == 0) continue;
-        const FaultInfo& info = info_of(kind);
+        const FaultInfo& info = scenarios::info_of(kind);
         const sim::What what = info.effect({}, {});
         bool has_server = false;
         for (const auto& [whom, role] : {std::pair{Whom::broker, Role::broker},
@@ -87,10 +87,10 @@ Scenario small_story(Scenario story, const Plan& plan, const std::string& settin
     }
     if (!setting.empty()) apply_setting(story, setting);
     // A system with no `smaller` settings defines its own messages, so keep its workload.
-    const bool share_rows = !system_of(story).shared_operations().empty();
+    const bool share_rows = !outline_of(story).shared_operations.empty();
     if (!smaller.empty()) story.workload = {.runs = 0, .messages = few_messages(plan, share_rows)};
     // A script's rows are shared across sessions too.
-    if (!smaller.empty() && system_of(story).script() != nullptr)
+    if (!smaller.empty() && outline_of(story).script != nullptr)
         story.workload.messages.back().session = 2;
     return story;
 }
@@ -178,7 +178,7 @@ ProofTrials::ProofTrials(TrialRunner& runner, const Scenario& story, const Case&
         // Always try the kinds that a story cannot list as random: failed steps, and pauses that
         // outlast a timer.
         const bool is_only_for_searches =
-            info_of(kind_of(single.variant)).placement == model::Placement::never;
+            scenarios::info_of(kind_of(single.variant)).placement == model::Placement::never;
         if (is_only_for_searches || std::ranges::count(always_tried, single.variant) > 0 ||
             of_case.contains(entry.kind) || of_story.contains(entry.kind))
             entries_.push_back(entry);
@@ -213,4 +213,4 @@ const Case& ProofTrials::with(const Entry& entry) {
     return trial_;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -9,7 +9,7 @@
 #include "explore/trial/trial_budget.h"
 
 /// The trials with a single fault that a change must survive to be called a fix.
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// A class of faults that have the same effect on the same kind of target, such as all crashes of a
 /// database. Their time and length do not matter.
@@ -66,4 +66,4 @@ private:
     std::uint64_t events_ = 0;
 };
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -9,7 +9,7 @@
 #include "scenarios/json/bad_input.h"
 #include "sim/fault_table.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -92,10 +92,9 @@ bool Prover::prove(Variation& change) try {
         !work.empty())
         return reject(Stage::healthy_work, drops + work);
     using enum WholeStory::Change;
-    auto price = whole_story_.price_of(
-        change.setting, change.says.empty()                              ? value
-                        : system_of(story_).redesigns(breakage_.promise) ? redesign
-                                                                         : two_values);
+    auto price = whole_story_.price_of(change.setting, change.says.empty()            ? value
+                                                       : outline_of(story_).redesigns ? redesign
+                                                                                      : two_values);
     counterexample_ = whole_story_.counterexample();
     rejection_ = whole_story_.rejection();
     if (!price) return false;
@@ -335,4 +334,4 @@ void Prover::find_longest_outage(Variation& change) {
     change.proof.longest_outage = survived;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

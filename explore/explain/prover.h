@@ -10,7 +10,7 @@
 #include "explore/explain/whole_story.h"
 #include "explore/shrink/breakage.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Decides whether a change that helps one case is a real fix, for any system. It runs the whole
 /// story with the change, and then a small version of it with one fault per trial (see
@@ -87,4 +87,4 @@ private:
     std::optional<Rejection> rejection_;
 };
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -9,7 +9,7 @@
 #include "scenarios/json/parse.h"
 #include "scenarios/json/pointer.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -82,7 +82,7 @@ std::optional<Variation> variation_of(const Redesign& redesign, Scenario story) 
 /// combination it must not seem to fix a promise that a longer outage still breaks.
 bool only_helps(const Scenario& story, const Counterexample& violation, const Redesign& repair) {
     if (repair.family.empty()) return false;
-    const std::vector<Redesign> all = system_of(story).redesigns(violation.promise).value();
+    const std::vector<Redesign> all = outline_of(story).redesigns(violation.promise);
     return std::ranges::any_of(all, [&](const Redesign& each) {
         return each.family == repair.family && each.only_retries_longer;
     });
@@ -93,6 +93,7 @@ bool only_helps(const Scenario& story, const Counterexample& violation, const Re
 Redesigned search_redesigns(Prover& prover, const Scenario& story, const Counterexample& violation,
                             Rejections& rejections) {
     Redesigned found;
+    if (!outline_of(story).redesigns) return found;
     std::set<std::set<std::string>> seen;
     std::set<std::string> accepted;  // Accepted families. Their stronger forms are skipped.
     std::ptrdiff_t preferred = 0;
@@ -100,9 +101,7 @@ Redesigned search_redesigns(Prover& prover, const Scenario& story, const Counter
     std::vector<Unfinished> open = {{{}, violation}};
     for (int size = 1; size <= most_combined && !has_fix(); ++size)
         for (const auto& [so_far, rest] : std::exchange(open, {}))
-            for (const Redesign& next : system_of(rest.trial.scenario)
-                                            .redesigns(rest.promise)
-                                            .value_or(std::vector<Redesign>{})) {
+            for (const Redesign& next : outline_of(rest.trial.scenario).redesigns(rest.promise)) {
                 if (prover.has_ended() || (has_fix() && prover.has_spent_much())) return found;
                 // Do not add a repair that only retries longer, or a second strength of one repair.
                 if (size > 1 && (next.only_retries_longer ||
@@ -170,4 +169,4 @@ std::optional<Variation> complete_fix(Prover& prover, const Scenario& story, con
     return best;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -5,7 +5,7 @@
 
 #include "explore/explain/prover.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 struct Redesigned {
     std::vector<Variation> changes;  ///< The changes to suggest, in order of preference.
@@ -25,4 +25,4 @@ std::optional<Variation> complete_fix(Prover& prover, const Scenario& story, con
                                       const Counterexample& rest,
                                       const std::vector<std::string>& others);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

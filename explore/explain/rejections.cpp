@@ -6,7 +6,7 @@
 
 #include "explore/shrink/breakage.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -32,7 +32,7 @@ std::optional<Rejection> failure_in(const TrialResult& after, const TrialResult&
     if (holds == Holds::inconclusive) return Rejection{no_effect, "the same trial then never ends"};
     // An untested promise is acceptable for a named repair, which may prevent the very effect that
     // the promise is about.
-    if (holds == Holds::vacuous && !system_of(story).redesigns(promise))
+    if (holds == Holds::vacuous && !outline_of(story).redesigns)
         return Rejection{no_effect, "the same trial then does not test " + promise};
     for (const auto& [name, verdict] : after.verdicts)
         if (verdict.holds == Holds::violated && verdict_of(before, name).holds != Holds::violated &&
@@ -74,4 +74,4 @@ std::vector<Rejection> Rejections::closest() const {
     return all;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

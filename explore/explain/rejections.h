@@ -10,7 +10,7 @@
 #include "sim/fault.h"
 
 /// The changes that the search for a fix has rejected, so that a `no fix` report can say why.
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Why a change is not offered. It has no settings, so no report can print a command for it.
 struct Rejection {
@@ -55,4 +55,4 @@ private:
     std::vector<std::string> accepted_;
 };
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

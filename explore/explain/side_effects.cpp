@@ -9,7 +9,7 @@
 #include "scenarios/format/codec.h"
 #include "sim/words.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -121,7 +121,7 @@ std::string half_done(const std::vector<Compared>& all, const Variation& change)
 
 SideEffects side_effects_of(TrialRunner& runner, const Scenario& story, const Case& broken,
                             const Variation& change) {
-    if (system_of(story).handler_steps().empty()) return {};
+    if (outline_of(story).handler_steps.empty()) return {};
     std::vector<Compared> all;
     Case trial;
     trial.scenario = story;
@@ -139,4 +139,4 @@ SideEffects side_effects_of(TrialRunner& runner, const Scenario& story, const Ca
     return {std::move(wait), half_done(all, change)};
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

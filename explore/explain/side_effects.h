@@ -5,7 +5,7 @@
 #include "explore/explain/variation.h"
 #include "explore/trial/trial.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// What a change does to healthy messages (those that are not poison or flaky). Each member is a
 /// clause, or empty.
@@ -20,4 +20,4 @@ struct SideEffects {
 SideEffects side_effects_of(TrialRunner& runner, const Scenario& story, const Case& broken,
                             const Variation& change);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

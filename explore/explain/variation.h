@@ -5,11 +5,12 @@
 #include <string>
 #include <vector>
 
+#include "explore/trial/story_names.h"
 #include "properties/checking/verdict.h"
 #include "properties/delivery/outcomes.h"
 #include "scenarios/story/case.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// The cost of a change: the outcomes of the same seeds of a story, without the change and with it.
 struct Price {
@@ -130,4 +131,4 @@ struct Variation {
     bool passes() const { return is_fix() && !(check && check->breaks_same_promise); }
 };
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

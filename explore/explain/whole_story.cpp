@@ -14,7 +14,7 @@
 #include "sim/fault_table.h"
 #include "sim/words.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -222,4 +222,4 @@ const PromiseVerdict* WholeStory::worse_verdict(const TrialResult& result) const
     return found == result.verdicts.end() ? nullptr : &*found;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

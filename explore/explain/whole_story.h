@@ -10,7 +10,7 @@
 #include "explore/trial/trial_budget.h"
 #include "scenarios/story/scenario.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Tests a change on the whole story, because what fixes a shrunk case may not fix the story that
 /// it came from. The cost is measured on fresh seeds, which played no part in choosing the change.
@@ -73,4 +73,4 @@ private:
     std::optional<Rejection> rejection_;
 };
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -7,7 +7,7 @@
 
 #include "model/subjects.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -89,4 +89,4 @@ std::vector<Single> give_ups_at(const std::vector<Site>& sites,
     return singles;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -7,7 +7,7 @@
 /// The single faults that test what a design takes for granted: that a replica has either all of
 /// the recent writes or none, and that users try again for ever. They depend on more than one
 /// step, so `singles_at` does not list them.
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Failovers just after a client has its reply, each of which cuts the replica's log before
 /// another recent write. Empty unless `variants` has the failover.
@@ -21,4 +21,4 @@ std::vector<Single> cuts_at(const std::vector<Site>& sites,
 std::vector<Single> give_ups_at(const std::vector<Site>& sites,
                                 const std::vector<FaultVariant>& variants);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

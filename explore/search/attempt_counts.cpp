@@ -8,7 +8,7 @@
 #include "properties/checking/property.h"
 #include "sim/choices.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -159,4 +159,4 @@ Exploration AttemptCounts::finish() {
     return std::move(counts);
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -6,7 +6,7 @@
 #include "explore/search/behaviours.h"
 #include "explore/search/exploration.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// The summed results of some attempts (trials) of an exploration.
 struct AttemptCounts {
@@ -26,4 +26,4 @@ struct AttemptCounts {
     Exploration finish();
 };
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

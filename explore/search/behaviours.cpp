@@ -4,7 +4,7 @@
 
 #include "sim/choices.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 void Behaviours::add(std::uint64_t behaviour, std::uint64_t trial) {
     if (!keeps(behaviour)) return;
@@ -28,4 +28,4 @@ bool Behaviours::keeps(std::uint64_t behaviour) const {
     return (sim::mix(1, behaviour) & (weight_ - 1)) == 0;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -4,7 +4,9 @@
 #include <cstdint>
 #include <unordered_map>
 
-namespace redeliver::scenarios {
+#include "explore/trial/story_names.h"
+
+namespace redeliver::explore {
 
 /// Counts the distinct behaviour hashes (TrialResult::behaviour) of many trials, in bounded memory.
 ///
@@ -39,4 +41,4 @@ private:
     std::unordered_map<std::uint64_t, std::uint64_t> first_trials_;
 };
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -17,7 +17,7 @@
 #include "scenarios/format/codec.h"
 #include "scenarios/json/units.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -241,7 +241,7 @@ bool takes_many_trials(const SurpriseReport& surprise) {
            surprise.what == Surprise::path_unreached || surprise.what == Surprise::not_repaired;
 }
 
-bool StoryResult::is_wrong() const { return std::ranges::any_of(surprises, scenarios::is_wrong); }
+bool StoryResult::is_wrong() const { return std::ranges::any_of(surprises, explore::is_wrong); }
 
 StoryResult run_story(const Scenario& scenario, const CampaignOptions& options) {
     sim::ensure(options.seeds > 0 && options.jobs > 0, "a campaign has seeds and a thread");
@@ -282,4 +282,4 @@ Plan plan_of(TrialRunner& runner, const Scenario& scenario, std::uint64_t seed) 
     return expand(scenario, survey(runner, scenario), seed);
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

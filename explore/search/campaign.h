@@ -13,7 +13,7 @@
 #include "scenarios/story/plan.h"
 #include "scenarios/story/scenario.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 class Journal;
 class JournalEntry;
@@ -127,4 +127,4 @@ AddressBook survey(TrialRunner& runner, const Scenario& scenario);
 /// The plan that a seed stands for.
 Plan plan_of(TrialRunner& runner, const Scenario& scenario, std::uint64_t seed);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

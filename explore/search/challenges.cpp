@@ -9,7 +9,7 @@
 
 #include "explore/trial/judgement.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -62,7 +62,7 @@ std::optional<Challenge> find_challenge(const Scenario& story, const BaseTrial& 
     std::vector<Message> messages = base.messages();
     std::ranges::stable_sort(messages, {}, &Message::at);
     // The promises of other systems may count on the messages that their authors have written.
-    const bool is_pipeline = !system_of(story).handler_steps().empty();
+    const bool is_pipeline = !outline_of(story).handler_steps.empty();
     TrialRunner runner;
     std::optional<Challenge> best;
     std::size_t most = 0;
@@ -85,4 +85,4 @@ std::optional<Challenge> find_challenge(const Scenario& story, const BaseTrial& 
     return best;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -6,7 +6,7 @@
 
 #include "explore/search/enumeration.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// A load that tests a promise which the story's own load leaves unchallenged.
 struct Challenge {
@@ -20,4 +20,4 @@ struct Challenge {
 /// a pipeline. Returns nothing if neither helps, or if the baseline tests every promise.
 std::optional<Challenge> find_challenge(const Scenario& story, const BaseTrial& base);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -10,10 +10,10 @@
 #include "scenarios/json/printable.h"
 #include "sim/words.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 Coverage Coverage::of(const Scenario& story) {
-    return {.trials = std::vector<std::uint64_t>(system_of(story).coverage_points().size())};
+    return {.trials = std::vector<std::uint64_t>(outline_of(story).coverage_points.size())};
 }
 
 void Coverage::count(const Judged& trial) {
@@ -33,7 +33,7 @@ void Coverage::pass(JournalEntry& entry) {
 }
 
 std::vector<CoveragePoint> unreached_points(const Scenario& story, const Coverage& coverage) {
-    const std::span<const CoveragePoint> points = system_of(story).coverage_points();
+    const std::span<const CoveragePoint> points = outline_of(story).coverage_points;
     std::vector<CoveragePoint> unreached;
     for (std::size_t index = 0; index < coverage.trials.size(); ++index) {
         const CoveragePoint& point = points[index];
@@ -51,20 +51,20 @@ std::string sentence_of(const CoveragePoint& unreached) {
 std::vector<std::string> design_warnings(const Scenario& story, const Coverage& coverage) {
     // Systems without coverage points have promises about endless retries instead.
     if (coverage.trials.empty()) return {};
-    std::vector<std::string> warnings = system_of(story).warnings();
+    std::vector<std::string> warnings = outline_of(story).warnings;
     if (coverage.endless_retries > 0)
         warnings.push_back(fmt::format(
             "a message was still being retried at the end of {}; nothing limits its attempts",
             sim::counted(coverage.endless_retries, "trial")));
     std::vector<std::string_view> paths;
-    for (const CoveragePoint& point : system_of(story).coverage_points())
+    for (const CoveragePoint& point : outline_of(story).coverage_points)
         paths.emplace_back(point.path);
     for (const std::string& path : story.expect.unreached) {
         if (std::ranges::count(paths, path) > 0) continue;
         const std::string_view nearest = json::nearest(path, paths);
         warnings.push_back(fmt::format(
             "expect.unreached names '{}', which is no {}{}", printable(path, 100),
-            system_of(story).script() == nullptr ? "handler, step or branch" : "line with a call",
+            outline_of(story).script == nullptr ? "handler, step or branch" : "line with a call",
             nearest.empty() ? "" : fmt::format("; nearest is '{}'", nearest)));
     }
     return warnings;
@@ -77,4 +77,4 @@ std::vector<std::string> design_notes(const Scenario& story, const Coverage& cov
     return notes;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

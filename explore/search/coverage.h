@@ -4,15 +4,16 @@
 #include <string>
 #include <vector>
 
+#include "explore/trial/story_names.h"
 #include "scenarios/story/system_kind.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 class JournalEntry;
 
 /// Which handlers, steps and branches of a design the trials reached. Counts add up in any order.
 struct Coverage {
-    /// For each of SystemKind::coverage_points, how many trials reached it.
+    /// For each of DesignOutline::coverage_points, how many trials reached it.
     std::vector<std::uint64_t> trials = {};
     /// How many trials ended while a message was still being retried without limit.
     std::uint64_t endless_retries = 0;
@@ -34,4 +35,4 @@ std::vector<std::string> design_warnings(const Scenario& story, const Coverage& 
 /// design_warnings, followed by the unreached points. Use it where not every point must be reached.
 std::vector<std::string> design_notes(const Scenario& story, const Coverage& coverage);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

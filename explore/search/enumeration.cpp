@@ -11,7 +11,7 @@
 #include "explore/trial/judgement.h"
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -84,7 +84,7 @@ bool fails_unexpectedly(const Scenario& story, const TrialResult& result) {
 /// ended. Faults must go on until then, or a second one would never fire there.
 Scenario with_time_for_pairs(Scenario story, std::uint64_t seed,
                              const std::vector<FaultVariant>& variants) {
-    if (system_of(story).handler_steps().empty()) return story;
+    if (outline_of(story).handler_steps.empty()) return story;
     const BaseTrial base(story, seed);
     std::vector<Site> sites = sites_of(base.recording());
     // Each step once is enough, for the message that is the last to run it.
@@ -160,13 +160,13 @@ public:
             if (each.plan.faults.empty()) return false;
             const std::string_view kind =
                 std::holds_alternative<sim::Latency>(each.plan.faults.front().what) ? "latency"
-                : system_of(scenario).script() != nullptr                           ? "long_pause"
-                                                          : "pause_past_timer";
+                : outline_of(scenario).script != nullptr                            ? "long_pause"
+                                                         : "pause_past_timer";
             return std::ranges::count(variants_, find_variant(kind)) == 0;
         });
         if (options.faults == 1 && !scope_.is_baseline_broken)
             overlaps_.append_range(error_paths_of(base_, variants_));
-        if (!overlaps_.empty() || !system_of(scenario).shared_operations().empty())
+        if (!overlaps_.empty() || !outline_of(scenario).shared_operations.empty())
             scope_.overlaps = overlaps_.size();
         for (const Site& site : own_.sites) {
             if (site.is_handler_step()) continue;
@@ -361,4 +361,4 @@ std::unique_ptr<Strategy> enumerate(const Scenario& scenario, const EnumerationO
     return std::make_unique<Enumeration>(scenario, options);
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

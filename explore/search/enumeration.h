@@ -8,7 +8,7 @@
 #include "explore/search/strategy.h"
 #include "explore/trial/site.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// One fault: a variant at a point of a site.
 struct Single {
@@ -75,4 +75,4 @@ struct EnumerationOptions {
 /// does not challenge a promise, the single faults are also tried on one that does.
 std::unique_ptr<Strategy> enumerate(const Scenario& scenario, const EnumerationOptions& options);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

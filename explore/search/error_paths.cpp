@@ -7,7 +7,7 @@
 
 #include "scenarios/story/system_kind.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -39,7 +39,7 @@ std::vector<Attempt> error_paths_of(const BaseTrial& base,
     std::vector<FaultVariant> seconds = {FaultVariant::crash, find_variant("error_answer").value()};
     std::erase_if(seconds,
                   [&](FaultVariant each) { return !std::ranges::contains(variants, each); });
-    if (system_of(base.scenario()).script() == nullptr || seconds.empty() ||
+    if (outline_of(base.scenario()).script == nullptr || seconds.empty() ||
         !std::ranges::contains(base.result().covered, 0))
         return {};
     std::set<std::string> calls;
@@ -72,4 +72,4 @@ std::vector<Attempt> error_paths_of(const BaseTrial& base,
     return attempts;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -4,7 +4,7 @@
 
 #include "explore/search/enumeration.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Builds trials for the calls of a script that run only after a fault, such as those of a `catch`
 /// block. No single fault can hit them. Each trial has a failed call or a crash that leads there,
@@ -13,4 +13,4 @@ namespace redeliver::scenarios {
 std::vector<Attempt> error_paths_of(const BaseTrial& base,
                                     const std::vector<FaultVariant>& variants);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

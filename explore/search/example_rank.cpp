@@ -4,7 +4,7 @@
 #include <variant>
 #include <vector>
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 bool is_server(const Scenario& story, const std::string& target) {
     if (target.empty()) return false;
@@ -47,4 +47,4 @@ std::uint8_t example_rank(const Scenario& story, const Attempt& attempt, const T
                                      (is_unnoticed ? static_cast<int>(Plainness::count) : 0));
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

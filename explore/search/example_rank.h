@@ -6,7 +6,7 @@
 #include "explore/search/strategy.h"
 #include "properties/checking/verdict.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// How easy a fault is for a reader to understand, the easiest first.
 enum class Plainness : std::uint8_t {
@@ -36,4 +36,4 @@ bool is_server(const Scenario& story, const std::string& target);
 std::uint8_t example_rank(const Scenario& story, const Attempt& attempt, const TrialResult& result,
                           const properties::Verdict& verdict);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

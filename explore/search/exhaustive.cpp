@@ -11,7 +11,7 @@
 #include "explore/search/enumeration.h"
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -179,11 +179,14 @@ const std::vector<FaultVariant>& cutting_variants() {
 }
 
 std::optional<std::string> too_large(const Scenario& scenario, std::uint64_t seed) {
-    return system_of(scenario).why_not_exhaustive(scenario, seed);
+    if (const SearchSupport* const support = system_of(scenario).search_support())
+        return support->why_not_exhaustive(scenario, seed);
+    return "only the chat system can be explored in every order: redeliver cannot tell when two "
+           "states of another system are the same";
 }
 
 std::unique_ptr<Strategy> exhaust(const Scenario& scenario, const ExhaustiveOptions& options) {
     return std::make_unique<Exhaustive>(scenario, options);
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -8,7 +8,7 @@
 
 #include "explore/search/strategy.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Due at the same instant, as instants are counted in microseconds.
 inline constexpr Duration simultaneous = 1us;
@@ -38,4 +38,4 @@ std::optional<std::string> too_large(const Scenario& scenario, std::uint64_t see
 /// `simultaneous` is late, which StateKey does not see.
 std::unique_ptr<Strategy> exhaust(const Scenario& scenario, const ExhaustiveOptions& options);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -12,7 +12,7 @@
 #include "explore/trial/trial_series.h"
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -105,12 +105,12 @@ private:
         const SystemKind& system = system_of(strategy_.scenario());
         std::vector<std::size_t> order(batch.size());
         std::iota(order.begin(), order.end(), 0);
-        const bool has_checkpoints = system.prepares_alike(batch.front().plan, batch.front().plan);
-        if (!has_checkpoints || batch.front().seed != batch.back().seed) return order;
+        const SearchSupport* const support = system.search_support();
+        if (support == nullptr || batch.front().seed != batch.back().seed) return order;
         for (auto rest = order.begin(); rest != order.end();) {
             const Plan& first = batch[*rest].plan;
             rest = std::stable_partition(rest + 1, order.end(), [&](std::size_t at) {
-                return system.prepares_alike(first, batch[at].plan);
+                return support->prepares_alike(first, batch[at].plan);
             });
         }
         return order;
@@ -235,7 +235,7 @@ std::vector<const ExploredPromise*> broken_promises(const Scenario& story,
     for (const ExploredPromise& promise : result.promises)
         if (promise.example) broken.push_back(&promise);
     std::ranges::stable_sort(broken, {}, [&](const ExploredPromise* promise) {
-        return std::tuple(promise->expected, system_of(story).is_implied(promise->name),
+        return std::tuple(promise->expected, outline_of(story).implies(promise->name),
                           promise->example.value().rank);
     });
     return broken;
@@ -246,4 +246,4 @@ Exploration explore(const Scenario& story, Strategy& strategy, const Exploration
     return Explorer(story, strategy, options).run();
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -10,7 +10,7 @@
 #include "explore/search/campaign.h"
 #include "explore/search/strategy.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 struct ExplorationOptions {
     /// Ends after so many attempts, or when the strategy has no more.
@@ -102,4 +102,4 @@ std::vector<const ExploredPromise*> broken_promises(const Scenario& story,
 /// Runs what a strategy wants until it has no more or the budget is spent.
 Exploration explore(const Scenario& story, Strategy& strategy, const ExplorationOptions& options);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -7,7 +7,7 @@
 #include "explore/search/exploration_judgement.h"
 #include "sim/words.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -150,4 +150,4 @@ std::vector<std::string> too_few_hits(const Exploration& result, std::uint64_t l
     return sentences;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

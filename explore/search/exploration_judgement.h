@@ -6,7 +6,7 @@
 
 #include "explore/search/exploration.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// The result of checking an exploration against what its story expects. A promise under `holds`
 /// must hold in every trial, even if the story lists others under `breaks`.
@@ -45,4 +45,4 @@ ExplorationJudgement judge(const Scenario& story, const Exploration& result,
 /// that changed the state). If the story has no random faults, one sentence says so.
 std::vector<std::string> too_few_hits(const Exploration& result, std::uint64_t least);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

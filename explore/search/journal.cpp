@@ -2,7 +2,7 @@
 
 #include <bit>
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 std::uint64_t JournalEntry::pass(std::uint64_t number) {
     if (!is_read_) return numbers_.emplace_back(number);
@@ -37,4 +37,4 @@ void JournalEntry::sum(Behaviours& behaviours) {
     }
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -9,7 +9,7 @@
 
 #include "explore/search/behaviours.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Thrown when a journal holds numbers that this program cannot have written.
 class BadJournalEntry : public std::runtime_error {
@@ -66,4 +66,4 @@ public:
     virtual void append(const JournalEntry& entry, std::uint64_t next_block) = 0;
 };
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

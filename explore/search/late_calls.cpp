@@ -13,7 +13,7 @@
 #include "model/subjects.h"
 #include "scenarios/story/system_kind.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -50,7 +50,7 @@ std::set<Duration> shorter_delays_in(const Recording& delayed, sim::OperationKin
 
 std::vector<Attempt> late_calls_of(const Scenario& scenario, const std::vector<Message>& messages,
                                    const Recording& recording, std::uint64_t seed) {
-    if (system_of(scenario).script() == nullptr || messages.size() < 2) return {};
+    if (outline_of(scenario).script == nullptr || messages.size() < 2) return {};
     std::vector<Message> sorted = messages;
     std::ranges::stable_sort(sorted, {}, &Message::at);
     const KeysApart two =
@@ -104,4 +104,4 @@ std::vector<Attempt> late_calls_of(const Scenario& scenario, const std::vector<M
     return attempts;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

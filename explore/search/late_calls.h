@@ -5,7 +5,7 @@
 
 #include "explore/search/strategy.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Builds trials in which a script's loop does not see a write that was sent before it polled. One
 /// message's call is slow, and a second message gives the loop work. The slow
@@ -14,4 +14,4 @@ namespace redeliver::scenarios {
 std::vector<Attempt> late_calls_of(const Scenario& scenario, const std::vector<Message>& messages,
                                    const Recording& recording, std::uint64_t seed);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

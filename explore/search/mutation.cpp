@@ -11,7 +11,7 @@
 #include "explore/search/priority.h"
 #include "sim/choices.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -224,4 +224,4 @@ std::unique_ptr<Strategy> mutate(const Scenario& scenario, const MutationOptions
     return std::make_unique<Mutating>(scenario, options);
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -6,7 +6,7 @@
 #include "explore/search/priority.h"
 #include "explore/search/strategy.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 struct MutationOptions {
     std::uint64_t seed = 1;                   ///< The first one, and of all draws.
@@ -27,4 +27,4 @@ inline constexpr std::size_t most_behaviours = 512;
 /// number of threads.
 std::unique_ptr<Strategy> mutate(const Scenario& scenario, const MutationOptions& options);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

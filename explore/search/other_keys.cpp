@@ -8,7 +8,7 @@
 #include "explore/trial/trial.h"
 #include "scenarios/story/system_kind.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -32,7 +32,7 @@ std::size_t calls_apart(TrialRunner& runner, const Scenario& scenario, const Key
 
 std::optional<KeysApart> find_keys_apart(const Scenario& scenario, std::vector<Message> messages,
                                          std::uint64_t seed) {
-    if (system_of(scenario).script() == nullptr) return {};
+    if (outline_of(scenario).script == nullptr) return {};
     std::vector<std::size_t> healthy;
     for (std::size_t at = 0; at < messages.size() && healthy.size() <= most_candidates; ++at)
         if (messages[at].content == model::Content::healthy) healthy.push_back(at);
@@ -63,4 +63,4 @@ std::optional<KeysApart> find_keys_apart(const Scenario& scenario, std::vector<M
     return best;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -8,7 +8,7 @@
 
 #include "explore/search/strategy.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 struct KeysApart {
     std::vector<Message> messages;
@@ -23,4 +23,4 @@ struct KeysApart {
 std::optional<KeysApart> find_keys_apart(const Scenario& scenario, std::vector<Message> messages,
                                          std::uint64_t seed);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -13,20 +13,20 @@
 #include "explore/trial/trial.h"
 #include "scenarios/format/codec.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
 /// Removes the paths of the points that the trial has reached.
 void erase_reached(std::set<std::string>& paths, const Scenario& story, const Judged& trial) {
-    const std::span<const CoveragePoint> points = system_of(story).coverage_points();
+    const std::span<const CoveragePoint> points = outline_of(story).coverage_points;
     for (std::size_t index = 0; index < points.size(); ++index)
         if (trial.covered.at(index) != 0) paths.erase(points[index].path);
 }
 
 std::set<std::string> still_unreached(const Scenario& story, std::set<std::string> paths) {
     std::vector<Scenario> alternatives;
-    for (const std::string& setting : system_of(story).alternative_settings()) {
+    for (const std::string& setting : outline_of(story).alternative_settings) {
         Scenario other = story;
         try {
             apply_setting(other, setting);
@@ -56,7 +56,7 @@ std::set<std::string> still_unreached(const Scenario& story, std::set<std::strin
 
 std::vector<CoveragePoint> without_points_of_other_settings(const Scenario& story,
                                                             std::vector<CoveragePoint> unreached) {
-    if (unreached.empty() || system_of(story).alternative_settings().empty()) return unreached;
+    if (unreached.empty() || outline_of(story).alternative_settings.empty()) return unreached;
     static std::mutex mutex;
     static std::map<std::pair<std::string, std::set<std::string>>, std::set<std::string>> known;
     std::set<std::string> paths;
@@ -69,4 +69,4 @@ std::vector<CoveragePoint> without_points_of_other_settings(const Scenario& stor
     return unreached;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

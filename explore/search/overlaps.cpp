@@ -15,7 +15,7 @@
 #include "scenarios/story/system_kind.h"
 #include "sim/happenings.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -88,7 +88,7 @@ void add_expired_locks(const Attempt& overlap, std::pair<std::size_t, std::size_
 void add_overlaps(const Scenario& scenario, const std::vector<Message>& messages,
                   const std::vector<std::pair<std::size_t, std::size_t>>& pairs,
                   const Recording& recording, std::uint64_t seed, std::vector<Attempt>& attempts) {
-    const std::vector<std::string> shared = system_of(scenario).shared_operations();
+    const std::vector<std::string>& shared = outline_of(scenario).shared_operations;
     if (shared.empty() || pairs.empty()) return;
     const std::set<Duration> gaps = gaps_in(recording, shared);
     const std::size_t seeds = std::max(fewest_seeds, fewest_trials / (pairs.size() * gaps.size()));
@@ -99,7 +99,7 @@ void add_overlaps(const Scenario& scenario, const std::vector<Message>& messages
                     Attempt{.seed = seed + round, .plan = {.messages = messages, .faults = {}}});
                 attempt.plan.messages[second].at = messages[first].at + gap;
             }
-    const Duration expiry = system_of(scenario).longest_timer();
+    const Duration expiry = outline_of(scenario).longest_timer;
     if (expiry > Duration{} && std::ranges::count(shared, take_lock) > 0)
         for (std::size_t round = 0; round < fewest_seeds; ++round)
             add_expired_locks({.seed = seed + round, .plan = {.messages = messages, .faults = {}}},
@@ -126,4 +126,4 @@ std::vector<Attempt> overlaps_of(const Scenario& scenario, const std::vector<Mes
     return attempts;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -5,7 +5,7 @@
 
 #include "explore/search/strategy.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Builds trials that provoke races: one message arrives so soon after the previous one of its
 /// session that both use their shared rows at the same time. The trials have no faults. If the
@@ -16,4 +16,4 @@ namespace redeliver::scenarios {
 std::vector<Attempt> overlaps_of(const Scenario& scenario, const std::vector<Message>& messages,
                                  const Recording& recording, std::uint64_t seed);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -8,7 +8,7 @@
 #include "sim/choices.h"
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -118,4 +118,4 @@ std::unique_ptr<Strategy> prioritize(const Scenario& scenario, const PriorityOpt
     return std::make_unique<Prioritizing>(scenario, options);
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

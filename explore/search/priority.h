@@ -5,7 +5,7 @@
 
 #include "explore/search/strategy.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 inline constexpr Duration usual_slack = 5ms;
 
@@ -30,4 +30,4 @@ sim::Schedule draw_priorities(const std::vector<std::string>& nodes, std::uint32
 /// The nodes whose turn it can be: all but the servers.
 std::vector<std::string> actors_of(const Scenario& scenario);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

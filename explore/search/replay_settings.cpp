@@ -5,7 +5,7 @@
 #include "scenarios/format/scenario_fields.h"
 #include "scenarios/format/writer.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -47,4 +47,4 @@ std::vector<std::string> settings_to_replay(const Finding& finding, const Scenar
     return settings;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

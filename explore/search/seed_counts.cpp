@@ -12,7 +12,7 @@
 #include "properties/checking/property.h"
 #include "sim/choices.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -285,4 +285,4 @@ SeedCounts run_seeds(const Scenario& story, const CampaignOptions& options) {
     return sum.finish();
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -7,7 +7,7 @@
 #include "explore/search/behaviours.h"
 #include "explore/search/campaign.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// The summed results of some seeds of a story. The order of adding does not matter.
 struct SeedCounts {
@@ -47,4 +47,4 @@ SeedCounts run_seeds(const Scenario& story, const CampaignOptions& options);
 std::optional<SurpriseReport> wrong_total(const Scenario& scenario, const TrialResult& result,
                                           std::uint64_t seed);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -5,7 +5,7 @@
 #include "explore/search/campaign.h"
 #include "sim/choices.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -67,4 +67,4 @@ std::unique_ptr<Strategy> swarm(const Scenario& scenario, std::uint64_t first_se
     return std::make_unique<Seeded>(scenario, first_seed, Kinds::some);
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

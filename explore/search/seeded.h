@@ -5,7 +5,7 @@
 
 #include "explore/search/strategy.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// What `run` does: seed after seed, each with the faults that the story pins and draws.
 std::unique_ptr<Strategy> random_seeds(const Scenario& scenario, std::uint64_t first_seed);
@@ -14,4 +14,4 @@ std::unique_ptr<Strategy> random_seeds(const Scenario& scenario, std::uint64_t f
 /// left are not masked by the others. A kind keeps in a seed the faults that it has in `run`.
 std::unique_ptr<Strategy> swarm(const Scenario& scenario, std::uint64_t first_seed);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -13,7 +13,7 @@
 #include "scenarios/story/plan.h"
 #include "scenarios/story/scenario.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// What an attempt tries out: one kind of fault at one point of an operation.
 struct Tried {
@@ -135,4 +135,4 @@ public:
     virtual Level level() const { return Level::ledger; }
 };
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -12,7 +12,7 @@
 #include "scenarios/story/system_kind.h"
 #include "sim/happenings.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -69,8 +69,9 @@ std::vector<Attempt> takeovers_of(const Scenario& scenario, const std::vector<Me
                                   const Recording& recording, std::uint64_t seed) {
     using namespace std::chrono_literals;
     const SystemKind& system = system_of(scenario);
-    if (system.script() == nullptr) return {};
-    const Duration timer = std::max(system.longest_timer(), system.thresholds(scenario).idle);
+    if (system.outline().script == nullptr) return {};
+    const Duration timer =
+        std::max(system.outline().longest_timer, system.thresholds(scenario).idle);
     if (timer == 0s) return {};
     // Long enough for a second process to take over, and to finish.
     const Duration length = 2 * timer + 1min;
@@ -95,4 +96,4 @@ std::vector<Attempt> takeovers_of(const Scenario& scenario, const std::vector<Me
     return attempts;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -5,7 +5,7 @@
 
 #include "explore/search/strategy.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Builds trials in which two processes of a script hold one message or one lock at once. One
 /// pauses before a call until its lease or its delivery has expired, and wakes up between two calls
@@ -14,4 +14,4 @@ namespace redeliver::scenarios {
 std::vector<Attempt> takeovers_of(const Scenario& scenario, const std::vector<Message>& messages,
                                   const Recording& recording, std::uint64_t seed);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -6,7 +6,7 @@
 #include "scenarios/story/system_kind.h"
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -16,7 +16,7 @@ bool targets_server(const VariantInfo& info) {
     return info.victim == Victim::server || info.victim == Victim::operated;
 }
 
-/// Whether the variant is a pause that takes its length from SystemKind::longest_timer.
+/// Whether the variant is a pause that takes its length from DesignOutline::longest_timer.
 bool outlasts_timer(FaultVariant variant) {
     const FaultInfo& kind = info_of(kind_of(variant));
     return kind.placement == model::Placement::never && kind.written_as == "pause";
@@ -24,7 +24,7 @@ bool outlasts_timer(FaultVariant variant) {
 
 /// The system's longest timer, plus 5 s for the steps that it triggers. Zero if there is no timer.
 Duration past_timer(const Scenario& scenario) {
-    const Duration timer = system_of(scenario).longest_timer();
+    const Duration timer = outline_of(scenario).longest_timer;
     return timer == 0s ? timer : timer + 5s;
 }
 
@@ -45,7 +45,7 @@ std::vector<FaultVariant> variants_of(const SystemKind& system) {
     std::vector<FaultVariant> all;
     for (const VariantInfo& info : fault_variants())
         if (has_fault(system, kind_of(info.variant)) &&
-            (!info.is_admin_command || system.survives_admin_commands()))
+            (!info.is_admin_command || system.admin_targets()))
             all.push_back(info.variant);
     return all;
 }
@@ -144,9 +144,10 @@ sim::Fault fault_at(const Site& site, Point point, FaultVariant variant, const S
                             .occurrence = site.address.occurrence,
                             .point = point},
         .what = kind.effect(
-            measures, {.far_end = std::string(info.target == Target::server ? performer : server),
-                       .worker = std::string(texts.text(worker)),
-                       .admin = system_of(scenario).admin_targets()})};
+            measures,
+            {.far_end = std::string(info.target == Target::server ? performer : server),
+             .worker = std::string(texts.text(worker)),
+             .admin = system_of(scenario).admin_targets().value_or(model::AdminTargets{})})};
     if (info.target == Target::performer)
         fault.target = performer;
     else if (!kind.selector.empty())
@@ -162,4 +163,4 @@ Duration longest_variant(const Scenario& scenario) {
     return std::max({thresholds.idle + 1s, lease, scenario.faults.longest, past_timer(scenario)});
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -9,7 +9,7 @@
 #include "sim/fault.h"
 
 /// Which variants of faults a search tries, and where.
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// The fault variants that a search tries by default. Variants that need a lease or a timer are
 /// left out if the system has none.
@@ -42,4 +42,4 @@ sim::Fault fault_at(const Site& site, sim::Point point, FaultVariant variant,
 /// An upper bound on the duration of a fault variant in this scenario.
 Duration longest_variant(const Scenario& scenario);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

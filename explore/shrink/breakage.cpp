@@ -6,7 +6,7 @@
 #include "model/subjects.h"
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -53,7 +53,7 @@ std::optional<std::string> first_broken(const Scenario& scenario, const TrialRes
     const std::vector<std::string> holds = to_hold(scenario);
     for (const auto* const listed : {&holds, &scenario.expect.breaks}) {
         for (const std::string& promise : *listed)
-            if (broke(promise) && !system_of(scenario).is_implied(promise)) return promise;
+            if (broke(promise) && !outline_of(scenario).implies(promise)) return promise;
         const auto found = std::ranges::find_if(*listed, broke);
         if (found != listed->end()) return *found;
     }
@@ -63,4 +63,4 @@ std::optional<std::string> first_broken(const Scenario& scenario, const TrialRes
     return std::string(any->name);
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -10,7 +10,7 @@
 #include "scenarios/story/plan.h"
 #include "scenarios/story/scenario.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// In which way a trial broke a promise, with nothing in it that depends on which message it was:
 /// two trials that break a promise alike have equal breakages.
@@ -36,4 +36,4 @@ std::optional<std::string> first_broken(const Scenario& scenario, const TrialRes
 /// What the trial did to a promise. The promise must exist.
 const properties::Verdict& verdict_of(const TrialResult& result, std::string_view promise);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

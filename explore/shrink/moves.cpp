@@ -11,7 +11,7 @@
 #include "scenarios/story/system_kind.h"
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -41,8 +41,7 @@ std::set<std::string> named_nodes(const Plan& plan) {
 
 void add_actor_moves(const Case& from, std::vector<Move>& moves) {
     const std::set<std::string> names = named_nodes(from.plan);
-    for (const ActorGroup& group :
-         system_of(from.scenario).actor_groups(from.scenario, from.plan)) {
+    for (const ActorGroup& group : actor_groups(from.scenario, from.plan)) {
         std::uint32_t least = group.count;
         while (least > group.needed && !names.contains(numbered(group.name, least))) --least;
         for (const std::uint32_t wanted :
@@ -219,4 +218,4 @@ std::vector<Move> moves_of(const Case& from, MoveKind kind) {
     return moves;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

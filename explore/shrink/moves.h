@@ -6,9 +6,10 @@
 #include <set>
 #include <vector>
 
+#include "explore/trial/story_names.h"
 #include "scenarios/story/case.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// The ways in which a case is made simpler, in the order in which they are tried.
 enum class MoveKind : std::uint8_t {
@@ -52,4 +53,4 @@ void keep_messages(Case& from, const Choice& kept);
 /// Every choice of one or two things of so many, the single ones first.
 std::vector<Choice> choices_of_few(std::size_t size);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -9,7 +9,7 @@
 #include "explore/shrink/moves.h"
 #include "model/subjects.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -72,4 +72,4 @@ std::vector<sim::Fault> plainer_faults(TrialRunner& runner, const Case& broken, 
     return plainer;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -7,7 +7,7 @@
 #include "explore/trial/trial_budget.h"
 #include "scenarios/story/case.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Lists simpler faults that could replace fault number `fault` of the plan, the simplest first.
 /// They are crashes, lost requests and replies, pauses and failed steps, at each step of each
@@ -20,4 +20,4 @@ namespace redeliver::scenarios {
 std::vector<sim::Fault> plainer_faults(TrialRunner& runner, const Case& broken, std::size_t fault,
                                        TrialBudget& budget);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

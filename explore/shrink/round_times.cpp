@@ -5,7 +5,7 @@
 
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -122,4 +122,4 @@ void set_time(Plan& plan, std::size_t index, Duration time) {
     sim::ensure(index < next, "only a time of the plan is changed");
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

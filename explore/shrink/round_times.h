@@ -4,12 +4,13 @@
 #include <cstdint>
 #include <vector>
 
+#include "explore/trial/story_names.h"
 #include "scenarios/story/plan.h"
 #include "sim/time.h"
 
 /// Times that are easier to read, for the shrinker. A time is as simple as it has few digits, as a
 /// number of microseconds without the zeros at its end: 2 s has one, 1.25 s three, nothing none.
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 std::uint32_t digits_of(sim::Duration time);
 
@@ -24,4 +25,4 @@ std::vector<sim::Duration> times_of(const Plan& plan);
 /// Changes the one of this number.
 void set_time(Plan& plan, std::size_t index, sim::Duration time);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -12,7 +12,7 @@
 #include "sim/ensure.h"
 #include "sim/fault_table.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -315,4 +315,4 @@ std::optional<Shrunk> shrink(TrialRunner& runner, const Case& broken,
         .run();
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

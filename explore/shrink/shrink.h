@@ -12,7 +12,7 @@
 #include "explore/trial/trial_budget.h"
 #include "scenarios/story/case.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Whether a fault may give way to a plainer one. It may not if the user has chosen the kinds.
 enum class Simplify : std::uint8_t { plan_only, kinds_of_faults };
@@ -67,4 +67,4 @@ std::optional<Shrunk> shrink(TrialRunner& runner, const Case& broken, const Shri
 /// The case with its plan as the workload and the faults of its scenario: a story of its own.
 Case standing_alone(Case from);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -13,7 +13,7 @@
 #include "scenarios/json/printable.h"
 #include "scenarios/json/units.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -196,4 +196,4 @@ Scenario Grid::story_with(const std::vector<std::string>& settings) const {
     return story;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

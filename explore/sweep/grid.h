@@ -5,9 +5,10 @@
 #include <string_view>
 #include <vector>
 
+#include "explore/trial/story_names.h"
 #include "scenarios/story/scenario.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// One dimension of a sweep: a setting, and the values to try for it.
 struct Axis {
@@ -48,4 +49,4 @@ private:
 /// The maximum number of combinations in one sweep.
 inline constexpr std::size_t max_combinations = 10'000;
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

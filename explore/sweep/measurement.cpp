@@ -10,7 +10,7 @@
 #include "sim/choices.h"
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -179,4 +179,4 @@ std::uint64_t message_count(const Scenario& story) {
     return std::max<std::uint64_t>(system_of(story).message_count(story), 1);
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

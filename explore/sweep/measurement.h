@@ -14,7 +14,7 @@
 #include "properties/delivery/strain.h"
 #include "scenarios/story/scenario.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// The metrics of a story, summed over some seeds.
 struct Measurement {
@@ -105,4 +105,4 @@ Measured measure_all(std::size_t stories, const std::function<Scenario(std::size
 /// The number of messages in one trial of the story, at least 1.
 std::uint64_t message_count(const Scenario& story);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -10,7 +10,7 @@
 
 #include "explore/sweep/measurement.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -98,4 +98,4 @@ std::map<std::size_t, Overload> overloads_of(const Grid& grid, std::uint64_t see
     return all;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -8,7 +8,7 @@
 #include "explore/sweep/grid.h"
 #include "scenarios/story/load.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// The number of messages per trial in a sweep. It differs between combinations if the sweep varies
 /// the workload.
@@ -42,4 +42,4 @@ enum class Sparing : std::uint8_t { allowed, never };
 std::map<std::size_t, Overload> overloads_of(const Grid& grid, std::uint64_t seeds,
                                              Sparing sparing);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

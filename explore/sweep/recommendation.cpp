@@ -10,7 +10,7 @@
 #include "scenarios/json/units.h"
 #include "scenarios/story/system_kind.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -259,4 +259,4 @@ Recommendation recommend(const Grid& grid, const std::vector<Measurement>& table
     return Search(grid, table, options).run();
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -10,7 +10,7 @@
 #include "explore/sweep/single_faults.h"
 #include "explore/sweep/wish.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// A combination that was considered for recommendation, and the check that it failed, if any.
 struct Candidate {
@@ -58,4 +58,4 @@ struct RecommendationOptions {
 Recommendation recommend(const Grid& grid, const std::vector<Measurement>& table,
                          const RecommendationOptions& options);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

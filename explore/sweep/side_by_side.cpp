@@ -4,7 +4,7 @@
 
 #include "explore/trial/thread_pool.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 bool run_side_by_side(std::size_t count, const SweepThreads& workforce,
                       const std::function<void(TrialRunner& runner, std::size_t number)>& piece) {
@@ -20,4 +20,4 @@ bool run_side_by_side(std::size_t count, const SweepThreads& workforce,
     return true;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -6,7 +6,7 @@
 
 #include "explore/trial/trial.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// How many threads run a sweep, and the callbacks that follow its progress.
 struct SweepThreads {
@@ -23,4 +23,4 @@ struct SweepThreads {
 bool run_side_by_side(std::size_t count, const SweepThreads& workforce,
                       const std::function<void(TrialRunner& runner, std::size_t number)>& piece);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -10,7 +10,7 @@
 #include "explore/search/strategy.h"
 #include "scenarios/format/codec.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -91,4 +91,4 @@ SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& w
     return singles;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

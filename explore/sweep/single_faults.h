@@ -10,7 +10,7 @@
 #include "explore/sweep/wish.h"
 #include "scenarios/story/scenario.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// The result of injecting every single fault. Each trial is checked against the promises that
 /// should hold, and against conditions that forbid something, such as `lost=0`.
@@ -44,4 +44,4 @@ SingleFaults try_single_faults(const Scenario& story, const std::vector<Wish>& w
                                const std::vector<FaultVariant>& variants,
                                const SweepThreads& workforce);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -13,7 +13,7 @@
 #include "scenarios/json/units.h"
 #include "sim/choices.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -156,4 +156,4 @@ std::vector<Wish> parse_wishes(std::string_view written) {
     return wishes;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -7,7 +7,7 @@
 
 #include "explore/sweep/measurement.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// A `--want` condition on one metric: `answered_twice=0`, `wait_p99<2m`, `worked_twice<1%`.
 struct Wish {
@@ -29,4 +29,4 @@ struct Wish {
 /// Parses a comma-separated list of conditions. Throws BadInput.
 std::vector<Wish> parse_wishes(std::string_view written);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -7,7 +7,7 @@
 
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -104,4 +104,4 @@ std::vector<CheckLine> check_lines(const Scenario& scenario, const TrialResult& 
     return lines;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

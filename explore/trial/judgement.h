@@ -9,7 +9,7 @@
 #include "scenarios/story/scenario.h"
 
 /// Compares the result of a trial with what its story expects.
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// How a trial, a story or an exploration did against what the story expects.
 enum class Conclusion : std::uint8_t { as_expected, wrong, inconclusive };
@@ -57,4 +57,4 @@ struct CheckLine {
 };
 std::vector<CheckLine> check_lines(const Scenario& scenario, const TrialResult& result);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -10,7 +10,7 @@
 #include "scenarios/json/units.h"
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -137,4 +137,4 @@ std::optional<std::string> repairing_setting(const Scenario& scenario) {
     return *path + "=" + *value;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

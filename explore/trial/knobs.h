@@ -6,9 +6,10 @@
 #include <string_view>
 #include <vector>
 
+#include "explore/trial/story_names.h"
 #include "scenarios/story/scenario.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// One value of a system that `--set` can change.
 struct Knob {
@@ -46,4 +47,4 @@ std::optional<std::string> path_of(std::string_view pointer);
 /// for a story without one that can be found.
 std::optional<std::string> repairing_setting(const Scenario& scenario);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -1,6 +1,6 @@
 #include "explore/trial/recorded_end.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -44,4 +44,4 @@ std::optional<sim::Instant> recorded_end(TrialRunner& runner, const Case& record
     return world.now();
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

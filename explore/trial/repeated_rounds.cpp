@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -49,4 +49,4 @@ void fold_repeated_rounds(const Recording& recording, std::vector<Site>& sites) 
     std::erase_if(sites, [](const Site& site) { return site.stands_for == 0; });
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

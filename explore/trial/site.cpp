@@ -12,7 +12,7 @@
 #include "sim/ensure.h"
 #include "sim/happenings.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -179,4 +179,4 @@ std::vector<Site> sites_of(const Recording& recording) {
     return sites;
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -6,7 +6,7 @@
 #include "explore/trial/trial.h"
 #include "sim/operation.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// One operation that a trial performed: where faults can be placed.
 struct Site {
@@ -48,4 +48,4 @@ std::vector<Site> sites_of(const Recording& recording);
 /// The operations without any left out: each stands for itself.
 std::vector<Site> all_sites_of(const Recording& recording);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -6,7 +6,7 @@
 #include "scenarios/story/system_kind.h"
 
 /// Snapshots of the servers' tables in a trial, at one step or over a range of steps.
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// The state before and after one step, to mark what it changed.
 struct StateChange {
@@ -24,4 +24,4 @@ using StateVisitor = std::function<bool(const StateSnapshot&)>;
 using States =
     std::function<void(sim::StepNumber first, sim::StepNumber last, const StateVisitor&)>;
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

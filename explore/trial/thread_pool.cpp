@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 ThreadPool::ThreadPool(std::uint32_t threads) {
     helpers_.reserve(threads);
@@ -49,4 +49,4 @@ void ThreadPool::work(std::size_t thread, const std::function<void()>& first) {
     }
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

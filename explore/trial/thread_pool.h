@@ -9,7 +9,9 @@
 #include <thread>
 #include <vector>
 
-namespace redeliver::scenarios {
+#include "explore/trial/story_names.h"
+
+namespace redeliver::explore {
 
 /// Runs batches of trials in parallel. The calling thread is thread 0. The other threads are reused
 /// for every batch, so state indexed by thread number is only ever used by one thread.
@@ -40,4 +42,4 @@ private:
     std::vector<std::jthread> helpers_;  // Declared last, so that the threads are joined first.
 };
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

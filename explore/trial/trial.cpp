@@ -11,7 +11,7 @@
 #include "scenarios/story/system_kind.h"
 #include "sim/happenings.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -394,4 +394,4 @@ std::optional<Divergence> compare(const Case& recorded, const TrialResult& repla
                       .is_exact = false};
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -17,7 +17,7 @@
 #include "sim/names.h"
 #include "sim/world.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// How much of a trial is checked and recorded. The fingerprint is the same at every level.
 enum class Level : std::uint8_t {
@@ -143,4 +143,4 @@ Case make_case(const Scenario& scenario, const Plan& plan, std::uint64_t seed,
 /// Finds where a replay first differs from the recorded case. Returns nothing if they match.
 std::optional<Divergence> compare(const Case& recorded, const TrialResult& replayed);
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -6,7 +6,9 @@
 #include <limits>
 #include <optional>
 
-namespace redeliver::scenarios {
+#include "explore/trial/story_names.h"
+
+namespace redeliver::explore {
 
 /// The budget of a search. Limits on trials and events give the same results on every machine. The
 /// wall-clock limit `time` applies only if the user asks for it.
@@ -59,4 +61,4 @@ private:
     bool has_ended_ = false;
 };
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

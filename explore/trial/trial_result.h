@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "explore/trial/story_names.h"
 #include "properties/checking/property.h"
 #include "scenarios/story/node_names.h"
 #include "scenarios/story/system_kind.h"
@@ -16,7 +17,7 @@
 
 /// The result types of a trial. They have their own header so that reports need not include the
 /// runner.
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// The result of one trial.
 struct TrialResult : Judged {
@@ -54,4 +55,4 @@ struct Divergence {
     bool is_exact = true;                  ///< If false, the difference may come after `first`.
 };
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

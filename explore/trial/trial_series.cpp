@@ -8,7 +8,7 @@
 
 #include "sim/ensure.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 namespace {
 
@@ -46,7 +46,8 @@ TrialSeries::TrialSeries(const Scenario& scenario, Attendant attendant)
 void TrialSeries::prepare() {
     const sim::Arena::Scope inside(&arena_);
     try {
-        trial_ = system_of(scenario_).prepare(scenario_, stacks_).release();
+        if (const SearchSupport* const support = system_of(scenario_).search_support())
+            trial_ = support->prepare(scenario_, stacks_).release();
         if (trial_ != nullptr) prepared_.save(arena_, stacks_, trial_->world());
     } catch (const std::exception& error) {
         give_up_arena(error);
@@ -119,7 +120,8 @@ TrialSeries::Prefix* TrialSeries::prefix_of(const Plan& plan, std::uint64_t seed
         return nullptr;
     const auto known = std::ranges::find_if(prefixes_, [&](const Prefix& each) {
         const sim::FaultPlan& faults = each.plan.faults;
-        return each.seed == seed && system_of(scenario_).prepares_alike(each.plan, plan) &&
+        return each.seed == seed &&
+               system_of(scenario_).search_support()->prepares_alike(each.plan, plan) &&
                std::equal(faults.begin(), faults.end() - 1, plan.faults.begin(),
                           plan.faults.end() - 1) &&
                each.plan.messages == plan.messages;
@@ -164,4 +166,4 @@ std::optional<sim::Ending> TrialSeries::run_up_to(const sim::Fault& last, Prefix
     return {};
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

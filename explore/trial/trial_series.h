@@ -8,7 +8,7 @@
 #include "sim/arena.h"
 #include "sim/checkpoint.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// Runs many trials of one story in one thread. The results equal those of TrialRunner, but work
 /// that the trials have in common is done only once.
@@ -61,4 +61,4 @@ private:
     std::uint64_t events_saved_ = 0;
 };
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

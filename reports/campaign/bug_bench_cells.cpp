@@ -11,12 +11,12 @@
 
 namespace redeliver::reports {
 
-using scenarios::BugResult;
-using scenarios::Hunting;
-using scenarios::SmallCase;
+using explore::BugResult;
+using explore::Hunting;
+using explore::SmallCase;
 
-std::string needs_text(scenarios::Needs needs) {
-    std::string text{scenarios::words_of(needs)[static_cast<std::size_t>(needs)]};
+std::string needs_text(explore::Needs needs) {
+    std::string text{explore::words_of(needs)[static_cast<std::size_t>(needs)]};
     std::ranges::replace(text, '_', ' ');
     return text;
 }

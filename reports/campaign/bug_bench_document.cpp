@@ -6,9 +6,9 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::BugResult;
-using scenarios::Hunting;
-using scenarios::PlantedBug;
+using explore::BugResult;
+using explore::Hunting;
+using explore::PlantedBug;
 
 Json small_json(const Hunting& hunting) {
     if (!hunting.small) return Json();
@@ -38,7 +38,7 @@ Json bug_json(const BugResult& result) {
             {"given", bug.given},
             {"set", bug.planted},
             {"breaks", bug.breaks},
-            {"needs", scenarios::words_of(bug.needs)[static_cast<std::size_t>(bug.needs)]},
+            {"needs", explore::words_of(bug.needs)[static_cast<std::size_t>(bug.needs)]},
             {"found", result.is_found()},
             {"shown_without_faults", result.shown_without_faults},
             {"shown_at_random", result.shown_at_random},
@@ -49,7 +49,7 @@ Json bug_json(const BugResult& result) {
 
 }  // namespace
 
-std::string bug_bench_document(const scenarios::BugBench& bench) {
+std::string bug_bench_document(const explore::BugBench& bench) {
     return json_text({{"as_expected", bench.is_as_it_should_be()},
                       {"counted_seeds", bench.counted_seeds},
                       {"bugs", json_list(bench.bugs, bug_json)},

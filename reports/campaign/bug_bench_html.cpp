@@ -12,12 +12,12 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::BugBench;
-using scenarios::BugResult;
-using scenarios::Hunting;
+using explore::BugBench;
+using explore::BugResult;
+using explore::Hunting;
 
 std::string case_html(const BugResult& result, std::string_view cases) {
-    const scenarios::SmallCase* const small = smallest_case(result);
+    const explore::SmallCase* const small = smallest_case(result);
     if (small == nullptr) return "-";
     return fmt::format("<a href=\"{}{}{}/case.json\">{}, {}</a>", markup_text(cases),
                        cases.empty() ? "" : "/", markup_text(result.bug->name),

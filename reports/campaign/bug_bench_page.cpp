@@ -10,9 +10,9 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::BugBench;
-using scenarios::BugResult;
-using scenarios::Hunting;
+using explore::BugBench;
+using explore::BugResult;
+using explore::Hunting;
 
 constexpr std::string_view introduction =
     R"(# Planted bugs
@@ -71,7 +71,7 @@ std::string row_of(const BugResult& result) {
 
 /// `38 need one fault`, for each need.
 std::string totals(const BugBench& bench) {
-    using scenarios::Needs;
+    using explore::Needs;
     const auto count = [&](Needs needs) {
         return grouped(static_cast<std::uint64_t>(std::ranges::count_if(
             bench.bugs, [&](const BugResult& each) { return each.bug->needs == needs; })));
@@ -81,7 +81,7 @@ std::string totals(const BugBench& bench) {
            count(Needs::schedule) + " a schedule.\n\n";
 }
 
-std::string mistake(const scenarios::PlantedBug& bug) {
+std::string mistake(const explore::PlantedBug& bug) {
     std::string text = "- `" + bug.name + "`: " + bug.mistake + " `" + bug.planted +
                        "` instead of `" + bug.taken_back.substr(bug.taken_back.find('=') + 1) +
                        "` in `" + bug.base + "`";

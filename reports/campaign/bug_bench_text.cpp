@@ -11,10 +11,10 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::BugBench;
-using scenarios::BugResult;
-using scenarios::Hunting;
-using scenarios::SmallCase;
+using explore::BugBench;
+using explore::BugResult;
+using explore::Hunting;
+using explore::SmallCase;
 
 Cell trials_cell(const Hunting& hunting) {
     const bool is_missed = hunting.repeats > 0 && hunting.found == 0;

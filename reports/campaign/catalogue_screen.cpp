@@ -14,7 +14,7 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::StoryResult;
+using explore::StoryResult;
 
 constexpr std::string_view system_columns = "{:8}  {:>7}  {:>17}  {:>9}  {}";
 
@@ -47,7 +47,7 @@ Cell headline_cell(const scenarios::Scenario& story, const HeadlineRow& row,
         sim::ensure(promise != promises.end(), "the headline story checks its promises");
         held = std::min(held, promise->held);
         violated = std::max(violated, promise->violated);
-        is_wrong |= surprise_of(*promise, story, 1).has_value();
+        is_wrong |= explore::surprise_of(*promise, story, 1).has_value();
     }
     const std::string text = fmt::format("{} {}/{}", violated > 0 ? "broke" : "held",
                                          violated > 0 ? violated : held, trials);
@@ -74,7 +74,7 @@ std::string system_line(std::string_view system, std::span<const StoryResult> re
 }
 
 std::string headline_promises(const scenarios::Scenario& story, const StoryResult& seeds,
-                              const scenarios::Exploration& crashes, const Look& look) {
+                              const explore::Exploration& crashes, const Look& look) {
     Columns rows{{{.gap = 0}, {}, {}}};
     rows.add({{story.name + " (a run is one chat message)", Tone::faint},
               {"its seeds", Tone::faint},

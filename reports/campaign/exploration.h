@@ -12,17 +12,17 @@
 
 namespace redeliver::reports {
 
-using scenarios::ExplorationJudgement;
+using explore::ExplorationJudgement;
 
 /// An exploration and what it was of. Refers to what it is about.
 struct Explored {
     const scenarios::Scenario& story;
     std::string_view strategy;  ///< As `--strategy` names it.
-    const scenarios::Exploration& result;
+    const explore::Exploration& result;
     /// Effective hits that every kind of fault has to have at every phase.
     std::uint64_t minimum_hits = 0;
-    scenarios::FaultChoice faults = scenarios::FaultChoice::narrowed;
-    scenarios::ExplorationJudgement judgement = judge(story, result, minimum_hits, faults);
+    explore::FaultChoice faults = explore::FaultChoice::narrowed;
+    explore::ExplorationJudgement judgement = judge(story, result, minimum_hits, faults);
 };
 
 /// A promise that broke, and the commands that show its first breach again; of some also why.
@@ -58,6 +58,6 @@ std::string exploration_document(const Explored& explored,
                                  const std::vector<ReplayableBreach>& breaches);
 
 /// The kinds of single fault that broke a promise which should hold. Empty if pairs were tried.
-std::string breaking_kinds(const scenarios::Exploration& result);
+std::string breaking_kinds(const explore::Exploration& result);
 
 }  // namespace redeliver::reports

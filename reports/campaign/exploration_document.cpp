@@ -10,11 +10,11 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::Expected;
-using scenarios::ExploredPromise;
-using scenarios::Scope;
-using scenarios::Tally;
-using scenarios::Tried;
+using explore::Expected;
+using explore::ExploredPromise;
+using explore::Scope;
+using explore::Tally;
+using explore::Tried;
 
 Json kind_json(scenarios::FaultVariant kind) { return scenarios::info_of(kind).name; }
 
@@ -25,7 +25,7 @@ Json scope_json(const scenarios::Scenario& story, const Scope& scope) {
             {"operations", scope.operations},
             {"folded_polls", scope.folded_polls},
             {"kinds", json_list(scope.kinds, kind_json)},
-            {"left_out", json_list(variants_left_out(story, scope.kinds), kind_json)},
+            {"left_out", json_list(explore::variants_left_out(story, scope.kinds), kind_json)},
             {"challenge", scope.challenge.empty() ? Json() : Json(scope.challenge)},
             {"singles", scope.singles},
             {"singles_tried", scope.singles_tried},
@@ -38,7 +38,7 @@ Json scope_json(const scenarios::Scenario& story, const Scope& scope) {
             {"firsts_unchanged", scope.firsts_unchanged}};
 }
 
-Json priorities_json(const scenarios::Priorities& drawn) {
+Json priorities_json(const explore::Priorities& drawn) {
     return {{"depth", drawn.depth},
             {"actors", drawn.actors},
             {"steps", drawn.steps},
@@ -47,7 +47,7 @@ Json priorities_json(const scenarios::Priorities& drawn) {
 }
 
 Json orders_json(const Scope& scope) {
-    const scenarios::Orders& orders = scope.orders;
+    const explore::Orders& orders = scope.orders;
     return {{"faults", scope.faults},
             {"complete", scope.end == Scope::End::reached},
             {"slack_us", orders.slack.count()},
@@ -59,7 +59,7 @@ Json orders_json(const Scope& scope) {
             {"left", orders.left}};
 }
 
-Json corpus_json(const scenarios::Corpus& corpus) {
+Json corpus_json(const explore::Corpus& corpus) {
     return {{"seeds", corpus.seeds},
             {"mutations", corpus.mutations},
             {"size", corpus.size()},
@@ -104,7 +104,7 @@ Json breach_json(const ReplayableBreach& breach) {
 
 std::string exploration_document(const Explored& explored,
                                  const std::vector<ReplayableBreach>& breaches) {
-    const scenarios::Exploration& result = explored.result;
+    const explore::Exploration& result = explored.result;
     const ExplorationJudgement judgement = explored.judgement;
     Json document = {{"story", explored.story.name},
                      {"strategy", explored.strategy},

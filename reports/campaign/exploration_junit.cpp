@@ -18,7 +18,7 @@ JunitCase explored_case(const ExploredStory& story, std::string name, std::strin
     JunitCase test{.name = std::move(name)};
     for (const ExplorationJudgement::Problem& problem : story.explored.judgement.problems) {
         if (problem.promise != promise) continue;
-        const bool is_wrong = problem.outcome == scenarios::Conclusion::wrong;
+        const bool is_wrong = problem.outcome == explore::Conclusion::wrong;
         test.outcome = is_wrong ? JunitCase::Outcome::failure : JunitCase::Outcome::error;
         test.type = is_wrong ? "not as expected" : "not shown";
         if (test.message.empty()) test.message = problem.sentence;
@@ -44,17 +44,17 @@ JunitCase explored_case(const ExploredStory& story, std::string name, std::strin
 }
 
 JunitSuite explored_suite(const ExploredStory& story) {
-    const scenarios::Exploration& result = story.explored.result;
+    const explore::Exploration& result = story.explored.result;
     JunitSuite suite{.name = story.name,
                      .properties = {{"trials", fmt::format("{}", result.tried)},
                                     {"fingerprint", fingerprint_text(result.fingerprint)},
                                     {"build", scenarios::build_text()},
                                     {"command", story.command}},
                      .cases = {}};
-    for (const scenarios::ExploredPromise& promise : result.promises) {
-        if (promise.expected == scenarios::Expected::nothing) continue;
+    for (const explore::ExploredPromise& promise : result.promises) {
+        if (promise.expected == explore::Expected::nothing) continue;
         const std::string_view verb =
-            promise.expected == scenarios::Expected::holds ? "holds" : "breaks";
+            promise.expected == explore::Expected::holds ? "holds" : "breaks";
         JunitCase test =
             explored_case(story, fmt::format("{} {}", promise.name, verb), promise.name);
         // A promise that the story requires only by default may go untested without an error. Mark

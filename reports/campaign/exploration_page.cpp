@@ -15,8 +15,8 @@ namespace redeliver::reports {
 namespace {
 
 using Outcome = Judgement::Outcome;
-using scenarios::Expected;
-using scenarios::ExploredPromise;
+using explore::Expected;
+using explore::ExploredPromise;
 
 std::string_view said_of(Expected expected) {
     switch (expected) {
@@ -58,7 +58,7 @@ std::string findings_section(const Explored& explored,
     if (breaches.empty()) return {};
     std::string html = "<section id=\"findings\">\n<h2>Promises that broke</h2>\n";
     for (const ReplayableBreach& breach : breaches) {
-        const Expected expected = expected_of(explored.story, breach.promise);
+        const Expected expected = explore::expected_of(explored.story, breach.promise);
         html += findings_html(breach.promise, outcome_of(expected), {finding_of(explored, breach)},
                               &breach == &breaches.front() ? Folded::no : Folded::yes);
     }
@@ -72,7 +72,7 @@ std::string scope_section(const Explored& explored) {
     return html + "</dl>\n</section>\n";
 }
 
-std::string tables_section(const scenarios::Exploration& result) {
+std::string tables_section(const explore::Exploration& result) {
     std::string html = "<section id=\"promises\">\n<h2>Promises</h2>\n<div class=\"wide_table\">" +
                        promises_table(result).html() + "</div>\n</section>\n";
     const std::vector<TitledTable> tables = tables_of(result);
@@ -100,7 +100,7 @@ std::string_view did(Outcome outcome) {
 std::string exploration_page(const Explored& explored,
                              const std::vector<ReplayableBreach>& breaches,
                              std::string_view command) {
-    const scenarios::Exploration& result = explored.result;
+    const explore::Exploration& result = explored.result;
     const ExplorationJudgement judgement = explored.judgement;
     const Headline headline{
         .outcome = judgement.outcome,

@@ -16,13 +16,13 @@ namespace redeliver::reports {
 
 namespace {
 
+using explore::Expected;
+using explore::Exploration;
+using explore::ExploredPromise;
+using explore::Scope;
+using explore::Tally;
+using explore::Tried;
 using scenarios::Duration;
-using scenarios::Expected;
-using scenarios::Exploration;
-using scenarios::ExploredPromise;
-using scenarios::Scope;
-using scenarios::Tally;
-using scenarios::Tried;
 using scenarios::Victim;
 
 std::string names_of(const std::vector<scenarios::FaultVariant>& kinds) {
@@ -36,10 +36,11 @@ std::string names_of(const std::vector<scenarios::FaultVariant>& kinds) {
 /// Empty if all were tried that mean something to the system.
 std::string kinds_text(const Explored& explored) {
     const std::vector<scenarios::FaultVariant>& kinds = explored.result.scope.kinds;
-    const std::vector<scenarios::FaultVariant> left_out = variants_left_out(explored.story, kinds);
+    const std::vector<scenarios::FaultVariant> left_out =
+        explore::variants_left_out(explored.story, kinds);
     if (left_out.empty()) return {};
     const bool names_tried =
-        explored.faults == scenarios::FaultChoice::narrowed && kinds.size() <= left_out.size();
+        explored.faults == explore::FaultChoice::narrowed && kinds.size() <= left_out.size();
     return fmt::format(" of {} of {} ({})", kinds.size(),
                        counted(kinds.size() + left_out.size(), "kind"),
                        names_tried ? names_of(kinds) : "all but " + names_of(left_out));
@@ -73,7 +74,7 @@ std::string pairs_sentences(const Scope& scope) {
 }
 
 std::vector<Fact> priorities_facts(const Exploration& result) {
-    const scenarios::Priorities& drawn = result.scope.priorities;
+    const explore::Priorities& drawn = result.scope.priorities;
     const std::string product =
         drawn.depth == 1   ? grouped(drawn.actors)
         : drawn.depth == 2 ? fmt::format("{} x {}", drawn.actors, drawn.steps)
@@ -92,7 +93,7 @@ std::vector<Fact> priorities_facts(const Exploration& result) {
 }
 
 std::vector<Fact> orders_facts(const Scope& scope) {
-    const scenarios::Orders& orders = scope.orders;
+    const explore::Orders& orders = scope.orders;
     std::string what = fmt::format("every order of events that are due within {} of each other, ",
                                    scenarios::json::duration_text(orders.slack));
     what += scope.faults == 0 ? "without a fault"
@@ -112,7 +113,7 @@ std::vector<Fact> orders_facts(const Scope& scope) {
 }
 
 std::vector<Fact> corpus_facts(const Exploration& result) {
-    const scenarios::Corpus& corpus = result.scope.corpus;
+    const explore::Corpus& corpus = result.scope.corpus;
     return {
         {"tried",
          fmt::format("{}: {} generated from seeds, {} mutated", counted(result.tried, "trial"),
@@ -124,7 +125,7 @@ std::vector<Fact> corpus_facts(const Exploration& result) {
              grouped(corpus.from_behaviours - corpus.dropped), grouped(corpus.from_behaviours))}};
 }
 
-bool is_script(const Explored& explored) { return system_of(explored.story).script() != nullptr; }
+bool is_script(const Explored& explored) { return outline_of(explored.story).script != nullptr; }
 
 std::vector<Fact> scope_facts(const Explored& explored) {
     const Exploration& result = explored.result;
@@ -291,7 +292,7 @@ std::string held_promises(const Explored& explored) {
         if (promise.expected == Expected::holds && promise.violated == 0 && promise.tested > 0)
             names.push_back(promise.name);
     std::ranges::stable_partition(
-        names, [&](std::string_view name) { return !system_of(explored.story).is_implied(name); });
+        names, [&](std::string_view name) { return !outline_of(explored.story).implies(name); });
     return scenarios::json::joined(names, ", ");
 }
 

@@ -25,9 +25,9 @@ std::string held_promises(const Explored& explored);
 std::vector<Fact> facts_of(const Explored& explored);
 
 /// What the trials did to each promise. The first row is the heading.
-Columns promises_table(const scenarios::Exploration& result);
+Columns promises_table(const explore::Exploration& result);
 
 /// Every operation, point and kind of fault; effective hits, if faults are drawn.
-std::vector<TitledTable> tables_of(const scenarios::Exploration& result);
+std::vector<TitledTable> tables_of(const explore::Exploration& result);
 
 }  // namespace redeliver::reports

@@ -15,7 +15,7 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::Conclusion;
+using explore::Conclusion;
 
 RunTotals totals_of(std::span<const ExploredStory> suite) {
     RunTotals totals;

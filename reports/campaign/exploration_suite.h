@@ -18,7 +18,7 @@ struct ExploredStory {
     std::string command;  ///< The command that explores this story alone.
 };
 
-scenarios::Conclusion worst_outcome(std::span<const ExploredStory> suite);
+explore::Conclusion worst_outcome(std::span<const ExploredStory> suite);
 
 /// The story's name and outcome. If the outcome is as expected, what was tried follows below.
 std::string suite_row(std::string_view name, std::size_t name_width, const Explored& explored,

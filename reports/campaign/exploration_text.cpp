@@ -44,9 +44,9 @@ std::string breaches_text(const std::vector<ReplayableBreach>& breaches, const L
 std::optional<std::string> own_promises_sentence(const Explored& explored) {
     std::vector<std::string_view> own;
     bool has_implied_broken = false;
-    for (const scenarios::ExploredPromise& promise : explored.result.promises) {
-        if (promise.expected != scenarios::Expected::holds) continue;
-        if (system_of(explored.story).is_implied(promise.name))
+    for (const explore::ExploredPromise& promise : explored.result.promises) {
+        if (promise.expected != explore::Expected::holds) continue;
+        if (outline_of(explored.story).implies(promise.name))
             has_implied_broken |= promise.violated > 0 && promise.name != "nobody_throws";
         else if (promise.violated > 0 || promise.tested == 0)
             return {};
@@ -100,9 +100,9 @@ std::string notes_text(const Explored& explored, const Look& look) {
 /// those that a correct system breaks too.
 std::string unrequired_text(const Explored& explored, Verbosity verbosity, const Look& look) {
     std::vector<std::string_view> names;
-    for (const scenarios::ExploredPromise& promise : explored.result.promises)
-        if (promise.expected == scenarios::Expected::nothing && promise.violated > 0 &&
-            (verbosity == Verbosity::verbose || !is_a_cost(explored.story, promise.name)))
+    for (const explore::ExploredPromise& promise : explored.result.promises)
+        if (promise.expected == explore::Expected::nothing && promise.violated > 0 &&
+            (verbosity == Verbosity::verbose || !explore::is_a_cost(explored.story, promise.name)))
             names.push_back(promise.name);
     if (names.empty()) return {};
     return fact_text(
@@ -111,7 +111,7 @@ std::string unrequired_text(const Explored& explored, Verbosity verbosity, const
 }
 
 std::string totals_text(const Explored& explored) {
-    const scenarios::Exploration& result = explored.result;
+    const explore::Exploration& result = explored.result;
     return fmt::format("{} ({}) in {:.1f} s, fingerprint {}", counted(result.tried, "trial"),
                        explored.strategy, result.seconds, fingerprint_text(result.fingerprint));
 }
@@ -131,8 +131,8 @@ std::string exploration_summary(const Explored& explored,
                                 const std::vector<ReplayableBreach>& breaches, const Look& look) {
     const Look narrower = readable(look);
     std::string text;
-    if (!breaches.empty() &&
-        expected_of(explored.story, breaches.front().promise) != scenarios::Expected::nothing) {
+    if (!breaches.empty() && explore::expected_of(explored.story, breaches.front().promise) !=
+                                 explore::Expected::nothing) {
         const ReplayableBreach& breach = breaches.front();
         if (breach.explanation != nullptr)
             text += reason_and_fix(*breach.explanation, narrower) + "\n";
@@ -154,7 +154,7 @@ std::string exploration_summary(const Explored& explored,
 
 std::string exploration_text(const Explored& explored,
                              const std::vector<ReplayableBreach>& breaches, const Look& look) {
-    const scenarios::Exploration& result = explored.result;
+    const explore::Exploration& result = explored.result;
     std::string text = breaches_text(breaches, look);
     text += fact_text({"story", fmt::format("{}: {}", explored.story.name, explored.story.story)},
                       look);

@@ -12,9 +12,9 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::StoryResult;
-using scenarios::Surprise;
-using scenarios::SurpriseReport;
+using explore::StoryResult;
+using explore::Surprise;
+using explore::SurpriseReport;
 using Outcome = Judgement::Outcome;
 
 constexpr const char* totals_as_stated = "totals are as stated";
@@ -111,7 +111,7 @@ void add_explanation(const ExplainedCase& explained, Finding& to) {
     to.objections.front().why =
         sentences(trial_of(explained), explained.broken(), explained.explanation);
     to.shrunk = smallness(explained);
-    for (const scenarios::Variation& each : explained.explanation.passing) {
+    for (const explore::Variation& each : explained.explanation.passing) {
         std::string& remedy = to.remedies.emplace_back(fix_summary(each));
         if (!each.check) continue;
         for (const std::string& sentence : each.check->remains)

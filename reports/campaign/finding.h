@@ -58,7 +58,7 @@ struct Rendered {
 };
 
 Rendered render(const explore::Diagnosis& diagnosis, const scenarios::Scenario& story,
-                const scenarios::StoryResult& result, const Replays& replays, const Look& look);
+                const explore::StoryResult& result, const Replays& replays, const Look& look);
 
 /// Adds what an explanation found: the smaller case, its reasons, and what would have helped.
 void add_explanation(const ExplainedCase& explained, Finding& to);

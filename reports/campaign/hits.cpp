@@ -9,16 +9,16 @@ namespace redeliver::reports {
 
 namespace {
 
+using explore::Hits;
 using scenarios::FaultInfo;
-using scenarios::Hits;
 using scenarios::Phase;
 
-const Hits* hits_of(const scenarios::Exploration& result, scenarios::FaultKind kind, Phase phase) {
+const Hits* hits_of(const explore::Exploration& result, scenarios::FaultKind kind, Phase phase) {
     const auto found = result.hits.find({kind, phase});
     return found == result.hits.end() ? nullptr : &found->second;
 }
 
-bool is_drawn(const scenarios::Exploration& result, scenarios::FaultKind kind) {
+bool is_drawn(const explore::Exploration& result, scenarios::FaultKind kind) {
     for (const Phase phase : scenarios::all_phases())
         if (hits_of(result, kind, phase) != nullptr) return true;
     return false;
@@ -26,7 +26,7 @@ bool is_drawn(const scenarios::Exploration& result, scenarios::FaultKind kind) {
 
 }  // namespace
 
-std::optional<TitledTable> hits_table(const scenarios::Exploration& result) {
+std::optional<TitledTable> hits_table(const explore::Exploration& result) {
     if (result.hits.empty()) return {};
     std::vector<Column> layout = {{}};
     layout.resize(scenarios::all_phases().size() + 1, Column{.align = Align::right});
@@ -51,7 +51,7 @@ std::optional<TitledTable> hits_table(const scenarios::Exploration& result) {
                        std::move(table)};
 }
 
-Json hits_json(const scenarios::Exploration& result) {
+Json hits_json(const explore::Exploration& result) {
     Json all = Json::list();
     for (const auto& [what, hits] : result.hits)
         all.add({{"fault", scenarios::info_of(what.first).name},

@@ -12,8 +12,8 @@
 namespace redeliver::reports {
 
 /// Effective hits; none when nothing is drawn.
-std::optional<TitledTable> hits_table(const scenarios::Exploration& result);
+std::optional<TitledTable> hits_table(const explore::Exploration& result);
 
-Json hits_json(const scenarios::Exploration& result);
+Json hits_json(const explore::Exploration& result);
 
 }  // namespace redeliver::reports

@@ -13,11 +13,11 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::Expected;
-using scenarios::PromiseResult;
-using scenarios::StoryResult;
-using scenarios::Surprise;
-using scenarios::SurpriseReport;
+using explore::Expected;
+using explore::PromiseResult;
+using explore::StoryResult;
+using explore::Surprise;
+using explore::SurpriseReport;
 
 std::string_view word(Surprise surprise) {
     switch (surprise) {
@@ -55,7 +55,7 @@ Json surprise_json(const SurpriseReport& surprise, const StoryResult& result) {
             {"seed", surprise.seed}};
 }
 
-Json guards_json(const std::optional<scenarios::Guards>& guards) {
+Json guards_json(const std::optional<explore::Guards>& guards) {
     if (!guards) return Json();
     return {{"without", guards->taken_away}, {"breaks", guards->promise}, {"seed", guards->seed}};
 }
@@ -82,7 +82,7 @@ Json story_json(const StoryReport& report) {
                   {"surprises", surprises},
                   {"findings", json_list(report.findings, finding_json)}};
     if (result.behaviours_are_estimated) story.add("behaviours_are_estimated", true);
-    story.add("safeguards_off", scenarios::safeguards_off(report.story));
+    story.add("safeguards_off", explore::safeguards_off(report.story));
     if (result.outcomes.poison_executions > 0)
         story.add("poison_executions", result.outcomes.poison_executions);
     return story;

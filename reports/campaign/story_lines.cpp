@@ -18,10 +18,10 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::Expected;
-using scenarios::PromiseResult;
+using explore::Expected;
+using explore::PromiseResult;
+using explore::StoryResult;
 using scenarios::Scenario;
-using scenarios::StoryResult;
 
 constexpr std::size_t number_width = 6;
 

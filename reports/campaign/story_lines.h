@@ -23,7 +23,7 @@ struct StoryCells {
     std::string paths;    ///< `2/3`: rare paths that were reached, of those that must be.
     std::string outcome;  ///< What held and what broke as expected, or what is not as expected.
 };
-StoryCells cells_of(const scenarios::Scenario& story, const scenarios::StoryResult& result);
+StoryCells cells_of(const scenarios::Scenario& story, const explore::StoryResult& result);
 
 /// One line per story as `run` finishes it. The columns are fixed by what is going to run, so that
 /// each line can be printed as soon as its story is done and all align.
@@ -34,7 +34,7 @@ public:
                const Look& look);
 
     std::string heading() const;
-    std::string line(const scenarios::Scenario& story, const scenarios::StoryResult& result) const;
+    std::string line(const scenarios::Scenario& story, const explore::StoryResult& result) const;
     /// Below the line.
     std::string notes(const std::vector<std::string>& sentences) const;
 
@@ -58,7 +58,7 @@ struct RunTotals {
     /// The run was interrupted or is still going on, so it cannot be as expected.
     bool is_unfinished = false;
 
-    void add(const scenarios::StoryResult& result);
+    void add(const explore::StoryResult& result);
     bool as_expected() const { return wrong == 0 && unproven == 0 && !is_unfinished; }
 };
 

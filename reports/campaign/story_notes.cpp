@@ -15,10 +15,10 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::Expected;
-using scenarios::PromiseResult;
+using explore::Expected;
+using explore::PromiseResult;
+using explore::StoryResult;
 using scenarios::Scenario;
-using scenarios::StoryResult;
 
 template <class Text>
 void add_list(std::vector<std::string>& notes, std::string_view label,
@@ -104,15 +104,15 @@ std::vector<std::string> promise_notes(const Scenario& story, const StoryResult&
     add_list(notes, "not tested", untested);
     add_list(notes, is_safe(result) && !held.empty() ? "safe against these faults" : "faults",
              fired_faults(result));
-    add_list(notes, "safeguards that are off", scenarios::safeguards_off(story));
+    add_list(notes, "safeguards that are off", explore::safeguards_off(story));
     return notes;
 }
 
 std::vector<std::string> notes_of(const Scenario& story, const StoryResult& result,
-                                  const std::optional<scenarios::Guards>& guards, Charset charset) {
+                                  const std::optional<explore::Guards>& guards, Charset charset) {
     std::vector<std::string> notes;
     notes.reserve(result.checks.size());
-    for (const scenarios::CheckLine& check : result.checks)
+    for (const explore::CheckLine& check : result.checks)
         notes.push_back(fmt::format("check {}  {}  {}", notes.size() + 1, check.text,
                                     tick(check.passes, charset)));
     if (guards) {

@@ -17,11 +17,11 @@ namespace redeliver::reports {
 /// A story that was run and what came of it. Refers to what it is about.
 struct StoryReport {
     const scenarios::Scenario& story;
-    const scenarios::StoryResult& result;
+    const explore::StoryResult& result;
     std::vector<Finding> findings;  ///< The lowest seed first; what no single seed shows last.
     std::string command;            ///< Runs this story again in the same way.
     /// Of a story that is as expected: unwritten values without which it would not be.
-    std::optional<scenarios::Guards> guards = {};
+    std::optional<explore::Guards> guards = {};
     /// For each promise of the story that has broken, expectedly or not: its first such trial.
     std::vector<Command> replays = {};
 };
@@ -33,7 +33,7 @@ struct Suite {
     std::string command;  ///< Runs all of it again.
     /// Planted bugs that were hunted as well; their cases are in the folder `bug_cases` beside the
     /// report.
-    const scenarios::BugBench* bugs = nullptr;
+    const explore::BugBench* bugs = nullptr;
     std::string bug_cases = {};
 };
 

@@ -67,8 +67,8 @@ std::string story_lines(const StoryReport& story) {
     return text;
 }
 
-std::string bugs_line(const scenarios::BugBench& bugs) {
-    const auto found = std::ranges::count_if(bugs.bugs, &scenarios::BugResult::is_found);
+std::string bugs_line(const explore::BugBench& bugs) {
+    const auto found = std::ranges::count_if(bugs.bugs, &explore::BugResult::is_found);
     return fmt::format("\n{} of {} found.\n", found, counted(bugs.bugs.size(), "planted bug"));
 }
 

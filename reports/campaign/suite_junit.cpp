@@ -50,7 +50,7 @@ JunitCase case_of(const StoryReport& report, const Objected& objected) {
 }
 
 JunitSuite suite_of(const StoryReport& report) {
-    const scenarios::StoryResult& result = report.result;
+    const explore::StoryResult& result = report.result;
     JunitSuite suite{.name = result.name,
                      .properties = {{"first seed", fmt::format("{}", result.first_seed)},
                                     {"seeds", fmt::format("{}", result.seeds)},
@@ -74,7 +74,7 @@ JunitSuite suite_of(const StoryReport& report) {
     return suite;
 }
 
-JunitSuite suite_of(const scenarios::BugBench& bugs) {
+JunitSuite suite_of(const explore::BugBench& bugs) {
     JunitSuite suite{
         .name = "planted-bugs", .properties = {{"build", scenarios::build_text()}}, .cases = {}};
     const auto add = [&](const std::string& name, const std::vector<std::string>& complaints) {
@@ -88,7 +88,7 @@ JunitSuite suite_of(const scenarios::BugBench& bugs) {
         }
         suite.cases.push_back(std::move(each));
     };
-    for (const scenarios::BugResult& result : bugs.bugs)
+    for (const explore::BugResult& result : bugs.bugs)
         add(result.bug->name + " is found", result.complaints);
     add("all bugs together are as the catalogue says", bugs.complaints);
     return suite;

@@ -20,9 +20,9 @@ namespace redeliver::reports {
 namespace {
 
 using Outcome = Judgement::Outcome;
-using scenarios::Expected;
-using scenarios::PromiseResult;
-using scenarios::StoryResult;
+using explore::Expected;
+using explore::PromiseResult;
+using explore::StoryResult;
 
 Outcome outcome_of(const StoryResult& result) {
     if (result.as_expected()) return Outcome::as_expected;

@@ -21,11 +21,11 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::is_wrong;
-using scenarios::PromiseResult;
-using scenarios::StoryResult;
-using scenarios::Surprise;
-using scenarios::SurpriseReport;
+using explore::is_wrong;
+using explore::PromiseResult;
+using explore::StoryResult;
+using explore::Surprise;
+using explore::SurpriseReport;
 
 constexpr std::size_t story_indent = 6;
 constexpr std::size_t label_column = 12;
@@ -129,11 +129,11 @@ std::string breach_lines(const std::string& breach, std::string_view promise, co
 /// The trial that a block describes, with an explanation that numbers the faults as its plan does.
 struct DescribedTrial {
     Trial trial;
-    scenarios::Explanation explanation;
+    explore::Explanation explanation;
 };
 
 std::optional<DescribedTrial> trial_to_describe(const Trial* whole, const ExplainedCase* explained,
-                                                std::span<const scenarios::FaultNeed> faults) {
+                                                std::span<const explore::FaultNeed> faults) {
     if (explained == nullptr) return {};
     if (explained->file || whole == nullptr)
         return DescribedTrial{trial_of(*explained), explained->explanation};
@@ -143,7 +143,7 @@ std::optional<DescribedTrial> trial_to_describe(const Trial* whole, const Explai
 }
 
 /// The causal chain in sentences. The last one would say what the block begins with.
-std::string why_sentences(const Trial* trial, const scenarios::Explanation& explanation,
+std::string why_sentences(const Trial* trial, const explore::Explanation& explanation,
                           std::string_view promise, const Look& look) {
     if (trial == nullptr || trial->result.recording == nullptr) return {};
     const properties::Verdict* const verdict = find_verdict(*trial, promise);
@@ -160,14 +160,14 @@ std::string labelled_line(std::string_view label, const std::string& text) {
 
 /// The best change that was found, or else a fault without which the promise holds.
 std::string nearest_pass(const DescribedTrial& described, const Look& look) {
-    if (described.explanation.hints == scenarios::Hints::hidden) return {};
+    if (described.explanation.hints == explore::Hints::hidden) return {};
     if (const auto all = described.explanation.suggestions(); !all.empty()) {
-        const scenarios::Variation& nearest = all.front();
+        const explore::Variation& nearest = all.front();
         const bool is_value = nearest.says.empty();
         std::string text = is_value ? fmt::format("{} (now {}){}", set_options(nearest),
                                                   nearest.was, limits_text(nearest))
                                     : fix_summary(nearest);
-        if (nearest.price.seeds < scenarios::Price::most_seeds)
+        if (nearest.price.seeds < explore::Price::most_seeds)
             text += fmt::format(", checked on {} only", counted(nearest.price.seeds, "seed"));
         return labelled_line(fix_label(nearest), text) +
                edits_text(nearest, story_indent + label_column, look) +
@@ -175,7 +175,7 @@ std::string nearest_pass(const DescribedTrial& described, const Look& look) {
     }
     const auto& faults = described.explanation.faults;
     for (std::size_t fault = 0; fault < faults.size(); ++fault)
-        if (faults[fault].need == scenarios::FaultNeed::Need::needed)
+        if (faults[fault].need == explore::FaultNeed::Need::needed)
             return labelled_line("needed",
                                  fmt::format("fault {}: {}", fault + 1,
                                              fault_text(described.trial.plan.faults[fault])));
@@ -183,7 +183,7 @@ std::string nearest_pass(const DescribedTrial& described, const Look& look) {
 }
 
 /// Beside a change that helps, the rejected ones are left to `explain`.
-std::string why_no_fix(const scenarios::Explanation& explanation, const Look& look) {
+std::string why_no_fix(const explore::Explanation& explanation, const Look& look) {
     if (explanation.rejected.empty() || !explanation.partial.empty()) return {};
     return no_fix_line(explanation, story_indent, look) +
            rejected_lines(explanation, story_indent, look);
@@ -233,7 +233,7 @@ std::string brief(const SurpriseReport& surprise, const StoryResult& result) {
 std::string surprise_block(std::span<const SurpriseReport> surprises, const StoryResult& result,
                            const Trial* trial, const std::optional<Replays>& replays,
                            const Look& look, const ExplainedCase* explained,
-                           std::span<const scenarios::FaultNeed> faults) {
+                           std::span<const explore::FaultNeed> faults) {
     sim::ensure(!surprises.empty(), "a block tells of a surprise");
     const std::string margin(story_indent, ' ');
     const SurpriseReport& first = surprises.front();

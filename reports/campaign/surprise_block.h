@@ -14,12 +14,12 @@
 namespace redeliver::reports {
 
 /// What is not as expected, in half a line: `no_run_lost broke 12/200`.
-std::string brief(const scenarios::SurpriseReport& surprise, const scenarios::StoryResult& result);
+std::string brief(const explore::SurpriseReport& surprise, const explore::StoryResult& result);
 
 /// The same as a sentence, with what the trial of its seed shows of it, if there is one:
 /// `run-2 has 2 replies: exactly_one_reply should hold, but broke in 12 of 200 seeds`.
-std::string sentence(const scenarios::SurpriseReport& surprise,
-                     const scenarios::StoryResult& result, const Trial* trial);
+std::string sentence(const explore::SurpriseReport& surprise, const explore::StoryResult& result,
+                     const Trial* trial);
 
 /// How to see a surprise again: command lines.
 struct Replays {
@@ -41,10 +41,10 @@ struct Replays {
 ///
 /// The surprises are those of one seed, or those of none; there is at least one. `trial` is the one
 /// of that seed.
-std::string surprise_block(std::span<const scenarios::SurpriseReport> surprises,
-                           const scenarios::StoryResult& result, const Trial* trial,
+std::string surprise_block(std::span<const explore::SurpriseReport> surprises,
+                           const explore::StoryResult& result, const Trial* trial,
                            const std::optional<Replays>& replays, const Look& look,
                            const ExplainedCase* explained = nullptr,
-                           std::span<const scenarios::FaultNeed> faults = {});
+                           std::span<const explore::FaultNeed> faults = {});
 
 }  // namespace redeliver::reports

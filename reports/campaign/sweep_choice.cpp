@@ -13,10 +13,10 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::Candidate;
-using scenarios::Measurement;
-using scenarios::Reading;
-using scenarios::Wish;
+using explore::Candidate;
+using explore::Measurement;
+using explore::Reading;
+using explore::Wish;
 
 std::string joined_settings(const Swept& swept, std::size_t combination) {
     return fmt::format("{}", fmt::join(swept.grid.settings(combination), " "));
@@ -36,7 +36,7 @@ std::string wished_for(const Swept& swept) {
 
 std::string costs_of(const Measurement& measured) {
     std::string text;
-    for (const scenarios::MeasureInfo& info : scenarios::measures()) {
+    for (const explore::MeasureInfo& info : explore::measures()) {
         const Reading reading = reading_of(measured, info.measure);
         if (is_occasional(info.measure) && reading.amount == 0) continue;
         if (reading.is != Reading::Is::unseen && reading.is != Reading::Is::cut)
@@ -46,8 +46,8 @@ std::string costs_of(const Measurement& measured) {
     return text;
 }
 
-std::string found_text(const Reading& reading, const scenarios::MeasureInfo& info) {
-    if (reading.is == Reading::Is::unseen && info.measure == scenarios::Measure::drain)
+std::string found_text(const Reading& reading, const explore::MeasureInfo& info) {
+    if (reading.is == Reading::Is::unseen && info.measure == explore::Measure::drain)
         return "it was not measured, because no message was published";
     if (reading.is == Reading::Is::unseen)
         return "it was not measured, because no worker crashed with an unanswered message";
@@ -66,7 +66,7 @@ std::string missed(const Swept& swept, const Measurement& measured) {
                         grouped(measured.violations.at(*promise)), counted(measured.seeds, "seed"));
     for (const Wish& wish : swept.wishes) {
         if (wish.is_met_by(measured)) continue;
-        const scenarios::MeasureInfo& info = info_of(wish.measure);
+        const explore::MeasureInfo& info = info_of(wish.measure);
         const Reading reading = reading_of(measured, wish.measure);
         text += fmt::format("{}{} is missed: {}", text.empty() ? "" : "; ", wish.written,
                             found_text(reading, info));
@@ -100,7 +100,7 @@ std::string kinds_text(const std::vector<scenarios::FaultVariant>& kinds) {
 constexpr std::string_view kSingleFaultAdvice =
     "change the design, or use --without to exclude faults that your system need not survive";
 
-std::string violations_text(const scenarios::SingleFaults& singles) {
+std::string violations_text(const explore::SingleFaults& singles) {
     return fmt::format("{}; {} of {} violate {}",
                        singles.broken_promise ? *singles.broken_promise + " breaks"
                                               : singles.missed_condition + " is missed",
@@ -108,7 +108,7 @@ std::string violations_text(const scenarios::SingleFaults& singles) {
                        singles.broken_promise ? "a promise or a condition" : "a condition");
 }
 
-std::string single_faults_text(const scenarios::SingleFaults& singles) {
+std::string single_faults_text(const explore::SingleFaults& singles) {
     if (singles.broke == 0)
         return singles.broken_promise.value() +
                " breaks without a fault, when two messages overlap";
@@ -144,7 +144,7 @@ void add_command(std::vector<ChoiceLine>& lines, const Swept& swept, const Candi
                     candidate.singles.settings.end());
     // If a fault only violates a --want condition, suggest `replay`. `explore` checks promises
     // only, so it would pass.
-    if (const scenarios::SingleFaults& singles = candidate.singles; !singles.broken_promise) {
+    if (const explore::SingleFaults& singles = candidate.singles; !singles.broken_promise) {
         lines.push_back({"",
                          fmt::format("{} replay {} --seed {}{}{}", swept.program, swept.story,
                                      singles.replay_seed, set_options(settings),
@@ -165,7 +165,7 @@ void add_command(std::vector<ChoiceLine>& lines, const Swept& swept, const Candi
 std::vector<ChoiceLine> choice_lines(const Swept& swept) {
     std::vector<ChoiceLine> lines;
     if (!swept.choice) return lines;
-    const scenarios::Recommendation& choice = *swept.choice;
+    const explore::Recommendation& choice = *swept.choice;
     lines.push_back({"wanted", fmt::format("{}: {} of {} in the table", wished_for(swept),
                                            grouped(choice.promising),
                                            counted(swept.table.size(), "combination"))});

@@ -9,8 +9,8 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::MeasureInfo;
-using scenarios::Reading;
+using explore::MeasureInfo;
+using explore::Reading;
 
 /// Formats a time as a plain number of seconds without trailing zeros, so that a spreadsheet can
 /// calculate with it.
@@ -32,29 +32,29 @@ std::string plain_text(const Reading& reading, MeasureInfo::Unit unit) {
 
 std::string sweep_csv(const Swept& swept) {
     std::vector<std::string> heading;
-    for (const scenarios::Axis& axis : swept.grid.axes()) heading.push_back(axis.path);
+    for (const explore::Axis& axis : swept.grid.axes()) heading.push_back(axis.path);
     heading.insert(heading.end(), {"seeds", "messages"});
-    for (const MeasureInfo& info : scenarios::measures())
+    for (const MeasureInfo& info : explore::measures())
         heading.push_back(std::string(info.name) +
                           (info.unit == MeasureInfo::Unit::time ? "_s" : ""));
     // Insert the per-message columns before the occasional measures, so that the columns of earlier
     // releases keep their positions.
     const auto occasional = std::ranges::count_if(
-        scenarios::measures(), [](const MeasureInfo& info) { return is_occasional(info.measure); });
+        explore::measures(), [](const MeasureInfo& info) { return is_occasional(info.measure); });
     for (const std::string& total : swept.per_message)
         heading.insert(heading.end() - occasional, total + "_per_message");
     std::string text = csv_row(heading);
     for (std::size_t at = 0; at < swept.table.size(); ++at) {
-        const scenarios::Measurement& measured = swept.table[at];
+        const explore::Measurement& measured = swept.table[at];
         if (measured.seeds == 0) continue;
         const std::vector<std::size_t> positions = swept.grid.positions(at);
         std::vector<std::string> cells;
-        cells.reserve(positions.size() + 2 + scenarios::measures().size());
+        cells.reserve(positions.size() + 2 + explore::measures().size());
         for (std::size_t axis = 0; axis < positions.size(); ++axis)
             cells.push_back(swept.grid.axes()[axis].values[positions[axis]]);
         cells.push_back(std::to_string(measured.seeds));
         cells.push_back(std::to_string(measured.outcomes.messages));
-        for (const MeasureInfo& info : scenarios::measures())
+        for (const MeasureInfo& info : explore::measures())
             cells.push_back(plain_text(reading_of(measured, info.measure), info.unit));
         for (const std::string& total : swept.per_message) {
             const std::optional<double> value = total_per_message(measured, total);
@@ -66,13 +66,13 @@ std::string sweep_csv(const Swept& swept) {
 }
 
 std::string lag_csv(const Swept& swept) {
-    const std::vector<scenarios::Axis>& axes = swept.grid.axes();
+    const std::vector<explore::Axis>& axes = swept.grid.axes();
     std::vector<std::string> cells(axes.size());
-    std::ranges::transform(axes, cells.begin(), &scenarios::Axis::path);
+    std::ranges::transform(axes, cells.begin(), &explore::Axis::path);
     cells.insert(cells.end(), {"time_s", "lag"});
     std::string text = csv_row(cells);
     for (std::size_t at = 0; at < swept.table.size(); ++at) {
-        const scenarios::Measurement& measured = swept.table[at];
+        const explore::Measurement& measured = swept.table[at];
         if (measured.seeds == 0) continue;
         const std::vector<std::size_t> positions = swept.grid.positions(at);
         for (std::size_t axis = 0; axis < axes.size(); ++axis)

@@ -6,13 +6,13 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::Candidate;
-using scenarios::MeasureInfo;
-using scenarios::Reading;
+using explore::Candidate;
+using explore::MeasureInfo;
+using explore::Reading;
 
 /// Adds one measure to a JSON row. `null` means "never", an endless wait. The key is omitted if no
 /// trial measured the value, or if the trials were cut short.
-void add_reading(Json& object, const scenarios::Measurement& measured, const MeasureInfo& info) {
+void add_reading(Json& object, const explore::Measurement& measured, const MeasureInfo& info) {
     const Reading reading = reading_of(measured, info.measure);
     if (reading.is == Reading::Is::unseen || reading.is == Reading::Is::cut) return;
     const bool is_time = info.unit == MeasureInfo::Unit::time;
@@ -20,7 +20,7 @@ void add_reading(Json& object, const scenarios::Measurement& measured, const Mea
                reading.is == Reading::Is::never ? Json() : Json(reading.amount));
 }
 
-Json values_json(const scenarios::Grid& grid, std::size_t combination) {
+Json values_json(const explore::Grid& grid, std::size_t combination) {
     Json values = Json::object();
     const std::vector<std::size_t> positions = grid.positions(combination);
     for (std::size_t axis = 0; axis < positions.size(); ++axis)
@@ -28,7 +28,7 @@ Json values_json(const scenarios::Grid& grid, std::size_t combination) {
     return values;
 }
 
-Json lag_json(const scenarios::Measurement& measured, const properties::LagCurve& curve) {
+Json lag_json(const explore::Measurement& measured, const properties::LagCurve& curve) {
     Json lag = {{"bucket_us", curve.bucket_width().count()},
                 {"peaks", json_list(curve.peaks(), [](std::uint64_t peak) { return peak; })}};
     if (measured.cut_short == 0) lag.add("at_end", curve.last());
@@ -36,13 +36,13 @@ Json lag_json(const scenarios::Measurement& measured, const properties::LagCurve
 }
 
 Json row_json(const Swept& swept, std::size_t at) {
-    const scenarios::Measurement& measured = swept.table[at];
+    const explore::Measurement& measured = swept.table[at];
     Json row = {{"values", values_json(swept.grid, at)},
                 {"seeds", measured.seeds},
                 {"cut_short", measured.cut_short},
                 {"messages", measured.outcomes.messages},
                 {"interrupted", measured.strain.interrupted}};
-    for (const MeasureInfo& info : scenarios::measures()) add_reading(row, measured, info);
+    for (const MeasureInfo& info : explore::measures()) add_reading(row, measured, info);
     row.add("lag", lag_json(measured, measured.strain.lag));
     if (swept.shows_partitions) {
         Json partitions = Json::object();
@@ -82,7 +82,7 @@ Json choice_json(const Swept& swept) {
     Json lines = Json::list();
     for (const ChoiceLine& line : choice_lines(swept)) lines.add(line.text);
     return {{"conditions",
-             json_list(swept.wishes, [](const scenarios::Wish& wish) { return wish.written; })},
+             json_list(swept.wishes, [](const explore::Wish& wish) { return wish.written; })},
             {"met_in_table", swept.choice->promising},
             {"fit", json_list(swept.choice->fit, candidate)},
             {"nearest", swept.choice->nearest ? candidate(*swept.choice->nearest) : Json()},

@@ -74,7 +74,7 @@ std::array<std::string_view, 8> lag_levels(Charset charset) {
     return {"_", ".", ":", "-", "=", "+", "*", "#"};
 }
 
-std::string sparkline(const scenarios::Measurement& measured, const properties::LagCurve& curve,
+std::string sparkline(const explore::Measurement& measured, const properties::LagCurve& curve,
                       const LagPlot& plot, std::int64_t width, Charset charset) {
     const auto levels = lag_levels(charset);
     std::string line;
@@ -141,7 +141,7 @@ std::string lag_time_text(const LagPlot& plot, sim::Duration time) {
 }
 
 std::string lag_text(const Swept& swept, const LagPlot& plot, const Look& look) {
-    const std::vector<scenarios::Axis>& axes = swept.grid.axes();
+    const std::vector<explore::Axis>& axes = swept.grid.axes();
     std::vector<Column> columns(axes.size() + 3, Column{.align = Align::right});
     columns.front().gap = 0;
     Columns table(std::move(columns));
@@ -154,7 +154,7 @@ std::string lag_text(const Swept& swept, const LagPlot& plot, const Look& look) 
     heading.insert(heading.end(), {{"peak", Tone::faint}, {"drain", Tone::faint}});
     table.add(std::move(heading));
     for (const std::size_t at : plot.combinations) {
-        const scenarios::Measurement& measured = swept.table[at];
+        const explore::Measurement& measured = swept.table[at];
         const std::vector<std::size_t> positions = swept.grid.positions(at);
         std::vector<Cell> row;
         row.reserve(axes.size() + 3);
@@ -163,9 +163,9 @@ std::string lag_text(const Swept& swept, const LagPlot& plot, const Look& look) 
         row.push_back({sparkline(measured, measured.strain.lag, plot,
                                  static_cast<std::int64_t>(width), look.charset)});
         row.push_back({grouped(measured.strain.backlog)});
-        const scenarios::Reading drain = reading_of(measured, scenarios::Measure::drain);
-        row.push_back({reading_text(drain, scenarios::MeasureInfo::Unit::time),
-                       reading_tone(drain, scenarios::Measure::drain)});
+        const explore::Reading drain = reading_of(measured, explore::Measure::drain);
+        row.push_back({reading_text(drain, explore::MeasureInfo::Unit::time),
+                       reading_tone(drain, explore::Measure::drain)});
         table.add(std::move(row));
     }
     const auto levels = lag_levels(look.charset);
@@ -183,7 +183,7 @@ std::string partition_lag_text(const Swept& swept, const LagPlot& plot, const Lo
     const std::string start = lag_time_text(plot, 0s);
     std::string text;
     for (const std::size_t at : plot.combinations) {
-        const scenarios::Measurement& measured = swept.table[at];
+        const explore::Measurement& measured = swept.table[at];
         const auto& lags = measured.strain.partition_lags;
         if (lags.empty()) continue;
         std::vector<std::string> names;

@@ -87,7 +87,7 @@ private:
 
     /// The labels of the legend: its heading first, then the setting values of each curve.
     std::vector<std::string> labels() const {
-        const std::vector<scenarios::Axis>& axes = swept_.grid.axes();
+        const std::vector<explore::Axis>& axes = swept_.grid.axes();
         std::vector<std::string> all = {fmt::format("{}", fmt::join(short_names(axes), ", "))};
         for (const std::size_t at : plot_.combinations) {
             const std::vector<std::size_t> positions = swept_.grid.positions(at);
@@ -116,13 +116,13 @@ private:
         };
         std::string text = row(0, "peak", "drain time");
         for (std::size_t line = 0; line < plot_.combinations.size(); ++line) {
-            const scenarios::Measurement& measured = swept_.table[plot_.combinations[line]];
+            const explore::Measurement& measured = swept_.table[plot_.combinations[line]];
             text += fmt::format(R"(<path d="M{} {}h30" stroke="{}" stroke-width="4"/>)"
                                 "\n",
                                 margin, legend_y(line + 1) - 6, svg::colours.at(line));
             text += row(line + 1, grouped(measured.strain.backlog),
-                        reading_text(reading_of(measured, scenarios::Measure::drain),
-                                     scenarios::MeasureInfo::Unit::time));
+                        reading_text(reading_of(measured, explore::Measure::drain),
+                                     explore::MeasureInfo::Unit::time));
         }
         return text;
     }

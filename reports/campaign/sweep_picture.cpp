@@ -19,10 +19,10 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::Axis;
-using scenarios::Measure;
-using scenarios::Measurement;
-using scenarios::Reading;
+using explore::Axis;
+using explore::Measure;
+using explore::Measurement;
+using explore::Reading;
 using svg::colours;
 using svg::letters;
 using svg::picture_width;
@@ -318,7 +318,7 @@ private:
     /// The tooltip of a point: `worker.batch=5: worked_twice 12, recovery 31s`.
     std::string point_text(std::size_t at) const {
         const auto text_of = [&](Measure measure) {
-            const scenarios::MeasureInfo& info = scenarios::info_of(measure);
+            const explore::MeasureInfo& info = explore::info_of(measure);
             return fmt::format("{} {}", info.name,
                                reading_text(reading_of(swept_.table[at], measure), info.unit));
         };

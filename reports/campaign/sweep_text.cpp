@@ -15,18 +15,17 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::Axis;
-using scenarios::Measure;
-using scenarios::MeasureInfo;
-using scenarios::Measurement;
-using scenarios::Reading;
+using explore::Axis;
+using explore::Measure;
+using explore::MeasureInfo;
+using explore::Measurement;
+using explore::Reading;
 
 constexpr std::size_t note_indent = 11;
 
 std::string last_key(const std::string& path) { return path.substr(path.rfind('.') + 1); }
 
-bool is_spared(const std::map<std::size_t, scenarios::Overload>& overloads,
-               std::size_t combination) {
+bool is_spared(const std::map<std::size_t, explore::Overload>& overloads, std::size_t combination) {
     const auto found = overloads.find(combination);
     return found != overloads.end() && !found->second.is_tried;
 }
@@ -42,7 +41,7 @@ bool is_partial(const Swept& swept) {
 /// them out if the plot shows every combination.
 std::vector<MeasureInfo> columns_of(const Swept& swept, const LagPlot& plot) {
     const auto is_wanted = [&](Measure measure) {
-        return std::ranges::count(swept.wishes, measure, &scenarios::Wish::measure) > 0;
+        return std::ranges::count(swept.wishes, measure, &explore::Wish::measure) > 0;
     };
     const auto is_shown = [&](Measure measure) {
         if (measure == Measure::drain)
@@ -53,7 +52,7 @@ std::vector<MeasureInfo> columns_of(const Swept& swept, const LagPlot& plot) {
                });
     };
     std::vector<MeasureInfo> shown;
-    for (const MeasureInfo& info : scenarios::measures())
+    for (const MeasureInfo& info : explore::measures())
         if (is_shown(info.measure)) shown.push_back(info);
     return shown;
 }
@@ -95,7 +94,7 @@ std::vector<std::string> notes_of(const Swept& swept) {
 
 /// Returns a warning if the sweep varies idle_threshold, but the republisher duplicates slow work
 /// anyway and so hides the threshold's effect.
-std::optional<std::string> hidden_threshold(const scenarios::Grid& grid) {
+std::optional<std::string> hidden_threshold(const explore::Grid& grid) {
     const bool is_asked = std::ranges::any_of(
         grid.axes(), [](const Axis& axis) { return last_key(axis.path) == "idle_threshold"; });
     return is_asked ? republisher_text(grid.story_with(grid.settings(0))) : std::nullopt;
@@ -151,20 +150,20 @@ Tone reading_tone(const Reading& reading, Measure measure) {
     return is_harm && reading.amount > 0 ? Tone::bad : Tone::plain;
 }
 
-std::string overload_text(const scenarios::Grid& grid, std::size_t combination,
-                          const scenarios::Overload& overload) {
+std::string overload_text(const explore::Grid& grid, std::size_t combination,
+                          const explore::Overload& overload) {
     std::vector<std::string> settings = grid.settings(combination);
     std::erase_if(settings, [&](const std::string& each) {
-        return !scenarios::bears_on_load(grid.story(),
-                                         std::string_view{each}.substr(0, each.find('=')));
+        return !explore::bears_on_load(grid.story(),
+                                       std::string_view{each}.substr(0, each.find('=')));
     });
     return fmt::format("{}{}{}{}; {}", fmt::join(settings, " "), settings.empty() ? "" : ": ",
                        overload.is_tried ? "" : "not tried, because ", load_text(overload.load),
                        load_advice(overload.load));
 }
 
-std::string sweep_plan(const scenarios::Grid& grid, const scenarios::Seeds& seeds,
-                       const std::map<std::size_t, scenarios::Overload>& overloads,
+std::string sweep_plan(const explore::Grid& grid, const explore::Seeds& seeds,
+                       const std::map<std::size_t, explore::Overload>& overloads,
                        const Look& look) {
     const std::string_view times = look.charset == Charset::utf8 ? "×" : "x";
     std::size_t tried = grid.size();
@@ -178,7 +177,7 @@ std::string sweep_plan(const scenarios::Grid& grid, const scenarios::Seeds& seed
         tried == grid.size()
             ? counted(tried, "combination")
             : fmt::format("{} of {}", grouped(tried), counted(grid.size(), "combination"));
-    const scenarios::SweptMessages messages = messages_of(grid);
+    const explore::SweptMessages messages = messages_of(grid);
     const std::string varied =
         messages.least == messages.most ? "" : fmt::format("{} to ", grouped(messages.least));
     std::string plan =

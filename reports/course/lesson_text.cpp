@@ -124,7 +124,7 @@ private:
     std::string prose(const std::string& text) const { return paragraph("", "", 0, text, look_); }
 
     static Trace trace_of(const LessonTrial& trial) {
-        scenarios::TrialRunner runner;
+        explore::TrialRunner runner;
         return pictured_trace(runner, trial);
     }
 

@@ -12,14 +12,14 @@ namespace redeliver::reports {
 
 using explore::LessonTrial;
 
-Trace pictured_trace(scenarios::TrialRunner& runner, const LessonTrial& trial) {
+Trace pictured_trace(explore::TrialRunner& runner, const LessonTrial& trial) {
     return pictured_trace(
         runner, trial,
-        runner.run(trial.scenario, trial.plan, explore::lesson_seed, scenarios::Level::everything));
+        runner.run(trial.scenario, trial.plan, explore::lesson_seed, explore::Level::everything));
 }
 
-Trace pictured_trace(scenarios::TrialRunner& runner, const LessonTrial& trial,
-                     const scenarios::TrialResult& result) {
+Trace pictured_trace(explore::TrialRunner& runner, const LessonTrial& trial,
+                     const explore::TrialResult& result) {
     Trace trace =
         trace_of_steps({trial.scenario, trial.plan, explore::lesson_seed, result},
                        runner.states_of(trial.scenario, trial.plan, explore::lesson_seed));

@@ -13,10 +13,10 @@ namespace redeliver::reports {
 
 /// Runs the trial, and returns its trace for the page's animation (the picture). Minor steps and
 /// some header fields are left out.
-Trace pictured_trace(scenarios::TrialRunner& runner, const explore::LessonTrial& trial);
+Trace pictured_trace(explore::TrialRunner& runner, const explore::LessonTrial& trial);
 /// For a trial that has already run with `Level::everything`.
-Trace pictured_trace(scenarios::TrialRunner& runner, const explore::LessonTrial& trial,
-                     const scenarios::TrialResult& result);
+Trace pictured_trace(explore::TrialRunner& runner, const explore::LessonTrial& trial,
+                     const explore::TrialResult& result);
 
 /// How often the most repeated effect or dead letter occurs in the result of `pictured_trace`.
 /// Returns 0 for a pipeline with a fan-out.
@@ -35,7 +35,7 @@ public:
                   const explore::LessonTrial& watched);
 
     Trace trace_of(const explore::LessonTrial& trial) { return pictured_trace(runner_, trial); }
-    Trace trace_of(const explore::LessonTrial& trial, const scenarios::TrialResult& result) {
+    Trace trace_of(const explore::LessonTrial& trial, const explore::TrialResult& result) {
         return pictured_trace(runner_, trial, result);
     }
     /// Returns the trial's code listing, and marks the lines that the lesson's first trial lacks.
@@ -45,7 +45,7 @@ public:
 private:
     const explore::CourseWords& words_;
     const explore::Lesson& lesson_;
-    scenarios::TrialRunner runner_;
+    explore::TrialRunner runner_;
     LessonCode watched_;
 };
 

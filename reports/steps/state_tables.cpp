@@ -34,7 +34,7 @@ std::vector<model::Table> with_ages(const scenarios::StateSnapshot& state) {
 
 }  // namespace
 
-std::vector<StateTable> state_tables(const scenarios::StateChange& change) {
+std::vector<StateTable> state_tables(const explore::StateChange& change) {
     return compare_tables(with_ages(change.before), with_ages(change.after));
 }
 

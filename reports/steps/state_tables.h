@@ -32,6 +32,6 @@ struct StateTable {
 /// The tables of all parts. Rows that the step removed keep their place.
 ///
 /// Instants are since the beginning of the trial by the clock of the server that shows them.
-std::vector<StateTable> state_tables(const scenarios::StateChange& change);
+std::vector<StateTable> state_tables(const explore::StateChange& change);
 
 }  // namespace redeliver::reports

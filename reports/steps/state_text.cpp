@@ -52,7 +52,7 @@ std::string table_text(const StateTable& table, const Look& look) {
     return title + "\n" + columns.render(look);
 }
 
-std::string step_text(const scenarios::StateChange& change, const Look& look) {
+std::string step_text(const explore::StateChange& change, const Look& look) {
     const Line line = describe(change.texts, change.step);
     const std::string text =
         fmt::format("after step {} at {}: {} {}{}{}{}{}", change.step.number,
@@ -64,7 +64,7 @@ std::string step_text(const scenarios::StateChange& change, const Look& look) {
 
 }  // namespace
 
-std::string state_text(const scenarios::StateChange& change, const Look& look) {
+std::string state_text(const explore::StateChange& change, const Look& look) {
     std::string text = step_text(change, look) + "\n";
     for (const StateTable& table : state_tables(change)) text += "\n" + table_text(table, look);
     return text;

@@ -15,10 +15,10 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::Explanation;
-using scenarios::OneChange;
+using explore::Explanation;
+using explore::OneChange;
+using explore::TrialResult;
 using scenarios::Recording;
-using scenarios::TrialResult;
 
 /// Whether both recordings have the same nodes, and give the same ids to the names that both have.
 bool have_same_ids(const Recording& one, const Recording& other) {
@@ -66,7 +66,7 @@ std::string title_of(const OneChange& change) {
     return fmt::format("{} = {}", change.path, change.value);
 }
 
-std::string title_of(const scenarios::Variation& change) {
+std::string title_of(const explore::Variation& change) {
     std::string title = change.says;
     if (title.empty())
         title = std::string(change.setting).replace(change.setting.find('='), 1, " = ");
@@ -81,7 +81,7 @@ std::string option_of(const OneChange& change) {
 
 }  // namespace
 
-void NeighboursOfTrace::add(const scenarios::Neighbour& neighbour) {
+void NeighboursOfTrace::add(const explore::Neighbour& neighbour) {
     const auto& [change, tells, changed, result, suggestion] = neighbour;
     const Trial trial{changed.scenario, changed.plan, changed.seed, result};
     TraceNeighbour added{
@@ -107,7 +107,7 @@ std::vector<TraceNeighbour> NeighboursOfTrace::take() && {
     std::vector<TraceNeighbour> kept;
     std::size_t steps = 0;
     for (auto& [neighbour, tells] : all_) {
-        const bool says_something = tells != scenarios::Neighbour::Tells::nothing;
+        const bool says_something = tells != explore::Neighbour::Tells::nothing;
         if (kept.size() == most_neighbours || (kept.size() >= fewest_neighbours && !says_something))
             break;
         steps += neighbour.shown.size();
@@ -119,7 +119,7 @@ std::vector<TraceNeighbour> NeighboursOfTrace::take() && {
 
 void add_explanation(const WhyBroken& why, const std::string& replay, Trace& trace) {
     const Explanation& explanation = why.explanation;
-    using Need = scenarios::FaultNeed::Need;
+    using Need = explore::FaultNeed::Need;
     for (std::size_t fault = 0; fault < explanation.faults.size(); ++fault) {
         TraceFault& told = trace.faults.at(fault);
         told.need = explanation.faults[fault].need == Need::needed ? "needed" : "not_needed";
@@ -127,19 +127,19 @@ void add_explanation(const WhyBroken& why, const std::string& replay, Trace& tra
     }
     TraceExplanation& added = trace.explanation.emplace();
     added.promise = why.promise;
-    for (const scenarios::Variation& each : explanation.passing)
+    for (const explore::Variation& each : explanation.passing)
         added.passing.push_back(title_of(each));
     if (explanation.passing.empty())
-        for (const scenarios::Variation& each : explanation.partial)
+        for (const explore::Variation& each : explanation.partial)
             if (each.proof.is_finished) added.closest.push_back(fix_summary(each));
-    for (const scenarios::Rejection& each : explanation.rejected)
+    for (const explore::Rejection& each : explanation.rejected)
         added.closest.push_back(rejection_text(each));
-    const scenarios::LastChance& chance = explanation.last_chance;
+    const explore::LastChance& chance = explanation.last_chance;
     TraceChance& last = added.chance.emplace();
     // The budget may have run out before any continuation was tried.
     last.futures = chance.back_to == sim::no_step ? 0 : chance.futures;
     last.after = chance.after;
-    last.is_halved = chance.search == scenarios::LastChance::Search::halving;
+    last.is_halved = chance.search == explore::LastChance::Search::halving;
     if (chance.after == sim::no_step) {
         last.back_to = chance.back_to;
         return;

@@ -27,7 +27,7 @@ public:
     NeighboursOfTrace(const scenarios::Recording& trial, std::string replay)
         : trial_(trial), replay_(std::move(replay)) {}
 
-    void add(const scenarios::Neighbour& neighbour);
+    void add(const explore::Neighbour& neighbour);
 
     /// Returns the neighbours to keep. Removed faults and suggested fixes come first, then other
     /// changes that made the trial differ.
@@ -36,7 +36,7 @@ public:
 private:
     struct Found {
         TraceNeighbour neighbour;
-        scenarios::Neighbour::Tells tells;
+        explore::Neighbour::Tells tells;
     };
 
     const scenarios::Recording& trial_;

@@ -108,7 +108,7 @@ std::uint64_t rows_in(const std::vector<model::Table>& tables) {
 /// Beyond so many rows a trace would take minutes to make, and nobody reads such tables.
 constexpr std::uint64_t most_rows = 20'000;
 
-void add_tables(const scenarios::States& states, Trace& trace) {
+void add_tables(const explore::States& states, Trace& trace) {
     std::optional<std::vector<model::Table>> before;
     const sim::StepNumber first = trace.steps.front().number;
     const auto visit = [&](const scenarios::StateSnapshot& state) {
@@ -215,23 +215,23 @@ TracePromise promise_of(const Trial& trial, const scenarios::PromiseVerdict& eac
     TracePromise promise{
         .name = std::string(each.name),
         .sentence = std::string(scenarios::sentence_of(trial.scenario, each.name)),
-        .expected = std::string(document_word(scenarios::expected_of(trial.scenario, each.name))),
+        .expected = std::string(document_word(explore::expected_of(trial.scenario, each.name))),
         .verdict = std::string(properties::text(verdict.holds)),
         .is_accused = false,
         .excused = verdict.excused,
         .subject = "",
         .evidence = "",
         .why = {}};
-    for (const scenarios::Objection& objection : objections(trial.scenario, trial.result))
+    for (const explore::Objection& objection : objections(trial.scenario, trial.result))
         promise.is_accused = promise.is_accused || objection.name == each.name;
     if (verdict.holds != properties::Holds::violated) return promise;
-    promise.is_cost = is_a_cost(trial.scenario, each.name);
+    promise.is_cost = explore::is_a_cost(trial.scenario, each.name);
     promise.step = verdict.step;
     promise.at_us = microseconds(verdict.at);
     promise.subject = recording.text(verdict.subject);
     promise.evidence = verdict.evidence;
     const bool is_explained = why && why->promise == each.name;
-    const scenarios::Explanation nothing;
+    const explore::Explanation nothing;
     for (const Sentence& sentence :
          sentences(trial, each, is_explained ? why->explanation : nothing))
         promise.why.push_back({sentence.step, microseconds(sentence.at), sentence.text});
@@ -301,7 +301,7 @@ void add_subjects(const Trial& trial, Trace& trace) {
     for (const auto& total : trial.result.totals)
         trace.totals[std::string(total.name)] = total.value;
     // A pipeline's own totals do not have these. A zero could mislead: they leave out counters.
-    if (!system.handler_steps().empty())
+    if (!system.outline().handler_steps.empty())
         for (const auto& [name, count] :
              {std::pair{"messages_lost", trial.result.outcomes.lost},
               {"messages_done_twice", trial.result.outcomes.answered_twice}})
@@ -383,7 +383,7 @@ const TracePromise* Trace::first_broken() const {
     return first;
 }
 
-Trace trace_of_steps(const Trial& trial, const scenarios::States& states) {
+Trace trace_of_steps(const Trial& trial, const explore::States& states) {
     Trace trace;
     add_subjects(trial, trace);
     for (const auto& each : trial.result.verdicts) trace.promises.emplace_back().name = each.name;
@@ -392,7 +392,7 @@ Trace trace_of_steps(const Trial& trial, const scenarios::States& states) {
     return trace;
 }
 
-Trace trace_of(const Trial& trial, const scenarios::States& states,
+Trace trace_of(const Trial& trial, const explore::States& states,
                const std::optional<WhyBroken>& why, const TraceWindow& window) {
     const Recording& recording = *trial.result.recording;
     const scenarios::SystemKind& system = system_of(trial.scenario);
@@ -411,7 +411,7 @@ Trace trace_of(const Trial& trial, const scenarios::States& states,
     trace.heal_us = trial.result.repair_time.time_since_epoch().count();
     trace.deliveries = system.thresholds(trial.scenario).deliveries;
     add_subjects(trial, trace);
-    for (scenarios::CheckLine& line : check_lines(trial.scenario, trial.result))
+    for (explore::CheckLine& line : check_lines(trial.scenario, trial.result))
         trace.checks.push_back({std::move(line.text), line.passes});
     if (recording.script != nullptr)
         std::tie(trace.script_file, trace.script) =
@@ -422,7 +422,7 @@ Trace trace_of(const Trial& trial, const scenarios::States& states,
     for (std::size_t path = 0; path < paths.size(); ++path)
         trace.reached.push_back({std::string(paths[path].name), std::string(paths[path].meaning),
                                  trial.result.reached[path].count});
-    for (const scenarios::Knob& knob : scenarios::knobs_of(trial.scenario)) {
+    for (const explore::Knob& knob : explore::knobs_of(trial.scenario)) {
         TraceKnob& added = trace.knobs.emplace_back(TraceKnob{knob.path, knob.value, {}});
         for (const std::string_view each : knob.words) added.words.emplace_back(each);
     }

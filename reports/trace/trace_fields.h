@@ -1,266 +1,254 @@
 #pragma once
 
-#include <concepts>
-#include <string_view>
-#include <type_traits>
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <vector>
 
 #include "reports/trace/trace.h"
 
-/// The fields of each line of a trace file. Only for the .cpp files that write and read traces.
-namespace redeliver::reports {
+/// The members of each line of a trace file, declared as scenarios/json/members.h describes.
+namespace redeliver::reports::trace_format {
 
-// Each type has one list of fields for both reading and writing: `fields(archive, object)` passes
-// every field to the archive, which reads or writes it.
+template <class Type>
+struct Of {};
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceNode> {
-    in("name", it.name);
-    in("role", it.role);
+void members(Of<TraceNode> /*type*/, auto& io, auto& it) {
+    io("name", it.name);
+    io("role", it.role);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, RowChange> {
-    in("kind", it.kind);
-    in("row", it.row);
-    in("cells", it.cells);
+void members(Of<RowChange> /*type*/, auto& io, auto& it) {
+    io("kind", it.kind);
+    io("row", it.row);
+    io("cells", it.cells);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TableChange> {
-    in("kind", it.kind);
-    in("title", it.title);
-    in("place", it.place);
-    in("node", it.node);
-    in("columns", it.columns);
-    in("shows", it.shows);
-    in("not_compared", it.not_compared);
-    in("rows", it.rows);
+void members(Of<TableChange> /*type*/, auto& io, auto& it) {
+    io("kind", it.kind);
+    io("title", it.title);
+    io("place", it.place);
+    io("node", it.node);
+    io("columns", it.columns);
+    io("shows", it.shows);
+    io("not_compared", it.not_compared);
+    io("rows", it.rows);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceDelivery> {
-    in("entry", it.entry);
-    in("consumer", it.consumer);
-    in("from", it.from);
-    in("count", it.count);
-    in("idle_ms", it.idle_ms);
+void members(Of<TraceDelivery> /*type*/, auto& io, auto& it) {
+    io("entry", it.entry);
+    io("consumer", it.consumer);
+    io("from", it.from);
+    io("count", it.count);
+    io("idle_ms", it.idle_ms);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceStep> {
-    in.always("number", it.number);
-    in.always("at_us", it.at_us);
-    in.always("kind", it.kind);
-    in("actor", it.actor);
-    in("node", it.node);
-    in("meaning", it.meaning);
-    in("line", it.line);
-    in("finding", it.finding);
-    in("script_line", it.script_line);
-    in("incarnation", it.incarnation);
-    in("subject", it.subject);
-    in("cause", it.cause);
-    in("previous", it.previous);
-    in("mark", it.mark);
-    in("what", it.what);
-    in("about", it.about);
-    in("how", it.how);
-    in("peer", it.peer);
-    in("fault", it.fault);
-    in("execution", it.execution);
-    in("is_shown", it.is_shown);
-    in("served", it.served);
-    in("delivery", it.delivery);
-    in("tables", it.tables);
+void members(Of<TraceStep> /*type*/, auto& io, auto& it) {
+    io.always("number", it.number);
+    io.always("at_us", it.at_us);
+    io.always("kind", it.kind);
+    io("actor", it.actor);
+    io("node", it.node);
+    io("meaning", it.meaning);
+    io("line", it.line);
+    io("finding", it.finding);
+    io("script_line", it.script_line);
+    io("incarnation", it.incarnation);
+    io("subject", it.subject);
+    io("cause", it.cause);
+    io("previous", it.previous);
+    io("mark", it.mark);
+    io("what", it.what);
+    io("about", it.about);
+    io("how", it.how);
+    io("peer", it.peer);
+    io("fault", it.fault);
+    io("execution", it.execution);
+    io("is_shown", it.is_shown);
+    io("served", it.served);
+    io("delivery", it.delivery);
+    io("tables", it.tables);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceClock> {
-    in.always("from", it.from);
-    in.always("ahead_us", it.ahead_us);
-    in.always("gains_ppm", it.gains_ppm);
-    in("node", it.node);
+void members(Of<TraceClock> /*type*/, auto& io, auto& it) {
+    io.always("from", it.from);
+    io.always("ahead_us", it.ahead_us);
+    io.always("gains_ppm", it.gains_ppm);
+    io("node", it.node);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceSentence> {
-    in.always("step", it.step);
-    in.always("at_us", it.at_us);
-    in.always("text", it.text);
-    in("side", it.side);
+void members(Of<TraceSentence> /*type*/, auto& io, auto& it) {
+    io.always("step", it.step);
+    io.always("at_us", it.at_us);
+    io.always("text", it.text);
+    io("side", it.side);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TracePromise> {
-    in.always("name", it.name);
-    in.always("sentence", it.sentence);
-    in.always("expected", it.expected);
-    in.always("verdict", it.verdict);
-    in("is_accused", it.is_accused);
-    in("is_cost", it.is_cost);
-    in("excused", it.excused);
-    in("step", it.step);
-    in("at_us", it.at_us);
-    in("subject", it.subject);
-    in("evidence", it.evidence);
-    in("why", it.why);
-    in("advice", it.advice);
-    in("title", it.title);
-    in("damage", it.damage);
+void members(Of<TracePromise> /*type*/, auto& io, auto& it) {
+    io.always("name", it.name);
+    io.always("sentence", it.sentence);
+    io.always("expected", it.expected);
+    io.always("verdict", it.verdict);
+    io("is_accused", it.is_accused);
+    io("is_cost", it.is_cost);
+    io("excused", it.excused);
+    io("step", it.step);
+    io("at_us", it.at_us);
+    io("subject", it.subject);
+    io("evidence", it.evidence);
+    io("why", it.why);
+    io("advice", it.advice);
+    io("title", it.title);
+    io("damage", it.damage);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceFault> {
-    in.always("number", it.number);
-    in.always("text", it.text);
-    in.always("fired", it.fired);
-    in("need", it.need);
-    in("place", it.place);
-    in("command", it.command);
+void members(Of<TraceFault> /*type*/, auto& io, auto& it) {
+    io.always("number", it.number);
+    io.always("text", it.text);
+    io.always("fired", it.fired);
+    io("need", it.need);
+    io("place", it.place);
+    io("command", it.command);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceRun> {
-    in.always("run", it.run);
-    in("intention", it.intention);
-    in("session", it.session);
-    in("content", it.content);
-    in("status", it.status);
-    in("reason", it.reason);
-    in("accepted", it.accepted);
-    in("told", it.told);
-    in("forgotten", it.forgotten);
-    in.always("counts", it.counts);
+void members(Of<TraceRun> /*type*/, auto& io, auto& it) {
+    io.always("run", it.run);
+    io("intention", it.intention);
+    io("session", it.session);
+    io("content", it.content);
+    io("status", it.status);
+    io("reason", it.reason);
+    io("accepted", it.accepted);
+    io("told", it.told);
+    io("forgotten", it.forgotten);
+    io.always("counts", it.counts);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TracePath> {
-    in.always("name", it.name);
-    in.always("sentence", it.sentence);
-    in.always("count", it.count);
+void members(Of<TracePath> /*type*/, auto& io, auto& it) {
+    io.always("name", it.name);
+    io.always("sentence", it.sentence);
+    io.always("count", it.count);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceKnob> {
-    in.always("path", it.path);
-    in.always("value", it.value);
-    in("words", it.words);
+void members(Of<TraceKnob> /*type*/, auto& io, auto& it) {
+    io.always("path", it.path);
+    io.always("value", it.value);
+    io("words", it.words);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceNeighbour> {
-    in("path", it.path);
-    in("value", it.value);
-    in.always("title", it.title);
-    in.always("command", it.command);
-    in.always("outcome", it.outcome);
-    in.always("verdicts", it.verdicts);
-    in.always("totals", it.totals);
-    in("first_difference", it.first_difference);
-    in.always("steps", it.steps);
-    in("shown", it.shown);
+void members(Of<TraceNeighbour> /*type*/, auto& io, auto& it) {
+    io("path", it.path);
+    io("value", it.value);
+    io.always("title", it.title);
+    io.always("command", it.command);
+    io.always("outcome", it.outcome);
+    io.always("verdicts", it.verdicts);
+    io.always("totals", it.totals);
+    io("first_difference", it.first_difference);
+    io.always("steps", it.steps);
+    io("shown", it.shown);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceCheck> {
-    in.always("text", it.text);
-    in("passes", it.passes);
+void members(Of<TraceCheck> /*type*/, auto& io, auto& it) {
+    io.always("text", it.text);
+    io("passes", it.passes);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceChance> {
-    in("after", it.after);
-    in.always("futures", it.futures);
-    in("keeping", it.keeping);
-    in("command", it.command);
-    in("back_to", it.back_to);
-    in("is_halved", it.is_halved);
+void members(Of<TraceChance> /*type*/, auto& io, auto& it) {
+    io("after", it.after);
+    io.always("futures", it.futures);
+    io("keeping", it.keeping);
+    io("command", it.command);
+    io("back_to", it.back_to);
+    io("is_halved", it.is_halved);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceExplanation> {
-    in.always("promise", it.promise);
-    in("shrunk", it.shrunk);
-    in("original", it.original);
-    in("passing", it.passing);
-    in("closest", it.closest);
-    in("chance", it.chance);
+void members(Of<TraceExplanation> /*type*/, auto& io, auto& it) {
+    io.always("promise", it.promise);
+    io("shrunk", it.shrunk);
+    io("original", it.original);
+    io("passing", it.passing);
+    io("closest", it.closest);
+    io("chance", it.chance);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, TraceFaultPlace> {
-    in.always("line", it.line);
-    in.always("side", it.side);
-    in.always("step", it.step);
-    in.always("label", it.label);
+void members(Of<TraceFaultPlace> /*type*/, auto& io, auto& it) {
+    io.always("line", it.line);
+    io.always("side", it.side);
+    io.always("step", it.step);
+    io.always("label", it.label);
 }
 
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, model::HandlerLine> {
-    in("kind", it.kind);
-    in.always("handler", it.handler);
-    in.always("path", it.path);
-    in.always("words", it.words);
-    in("options", it.options);
-    in("request", it.request);
-    in("depth", it.depth);
+void members(Of<model::HandlerLine> /*type*/, auto& io, auto& it) {
+    io("kind", it.kind);
+    io.always("handler", it.handler);
+    io.always("path", it.path);
+    io.always("words", it.words);
+    io("options", it.options);
+    io("request", it.request);
+    io("depth", it.depth);
 }
 
-/// The fields of the file's first line. The version and the step count are handled separately.
-template <class A, class T>
-void fields(A& in, T& it) requires std::same_as<std::remove_const_t<T>, Trace> {
-    in.always("story", it.story);
-    in.always("sentence", it.sentence);
-    in.always("seed", it.seed);
-    in.always("build", it.build);
-    in.fingerprint("fingerprint", it.fingerprint);
-    in("is_real", it.is_real);
-    in.always("outcome", it.outcome);
-    in("complaints", it.complaints);
-    in("harm", it.harm);
-    in("checks", it.checks);
-    in.always("ending", it.ending);
-    in.always("end_us", it.end_us);
-    in.always("heal_us", it.heal_us);
-    in.always("idle_us", it.idle_us);
-    in.always("deliveries", it.deliveries);
-    in.always("nodes", it.nodes);
-    in.always("broker_clock", it.broker_clock);
-    in.always("faults", it.faults);
-    in.always("promises", it.promises);
-    in.always("totals", it.totals);
-    in.always("runs", it.runs);
-    in.always("reached", it.reached);
-    in.always("knobs", it.knobs);
-    in.always("commands", it.commands);
-    in("explanation", it.explanation);
-    in("test", it.test);
-    in("handler_lines", it.handler_lines);
-    in("script_file", it.script_file);
-    in("script", it.script);
-    in("neighbours", it.neighbours);
-    in.always("tables", it.tables);
-    in("rows_left_out", it.rows_left_out);
+void members(Of<Trace> /*type*/, auto& io, auto& it) {
+    io.always("story", it.story);
+    io.always("sentence", it.sentence);
+    io.always("seed", it.seed);
+    io.always("build", it.build);
+    io.fingerprint("fingerprint", it.fingerprint);
+    io("is_real", it.is_real);
+    io.always("outcome", it.outcome);
+    io("complaints", it.complaints);
+    io("harm", it.harm);
+    io("checks", it.checks);
+    io.always("ending", it.ending);
+    io.always("end_us", it.end_us);
+    io.always("heal_us", it.heal_us);
+    io.always("idle_us", it.idle_us);
+    io.always("deliveries", it.deliveries);
+    io.always("nodes", it.nodes);
+    io.always("broker_clock", it.broker_clock);
+    io.always("faults", it.faults);
+    io.always("promises", it.promises);
+    io.always("totals", it.totals);
+    io.always("runs", it.runs);
+    io.always("reached", it.reached);
+    io.always("knobs", it.knobs);
+    io.always("commands", it.commands);
+    io("explanation", it.explanation);
+    io("test", it.test);
+    io("handler_lines", it.handler_lines);
+    io("script_file", it.script_file);
+    io("script", it.script);
+    io("neighbours", it.neighbours);
+    io.always("tables", it.tables);
+    io("rows_left_out", it.rows_left_out);
 }
 
-template <class Kind>
-struct Words;
-template <>
-struct Words<model::HandlerLine::Kind> {
-    static constexpr std::string_view all[] = {"step", "handler", "branch"};
-};
-template <>
-struct Words<RowChange::Kind> {
-    static constexpr std::string_view all[] = {"insert", "replace", "erase"};
-};
-template <>
-struct Words<TableChange::Kind> {
-    static constexpr std::string_view all[] = {"change", "create", "drop"};
+/// The file's first line. `Content` is const while the file is written.
+template <class Content>
+struct Head {
+    Content& trace;
+    std::uint32_t version = 0;
+    /// The first and the last step, if the file has only some of them.
+    std::optional<std::vector<std::uint32_t>> window = {};
 };
 
-template <class T>
-concept Scalar = std::integral<T> || std::same_as<T, std::string>;
-template <class T>
-concept Record = std::is_class_v<T> && !Scalar<T>;
+template <class Content>
+void members(Of<Head<Content>> /*type*/, auto& io, auto& it) {
+    io.always("trace", it.version);
+    io.always("step_count", it.trace.step_count);
+    io("window", it.window);
+    members(Of<Trace>(), io, it.trace);
+}
 
-}  // namespace redeliver::reports
+inline auto words_for(Of<model::HandlerLine::Kind> /*type*/) {
+    return std::array{"step", "handler", "branch"};
+}
+inline auto words_for(Of<RowChange::Kind> /*type*/) {
+    return std::array{"insert", "replace", "erase"};
+}
+inline auto words_for(Of<TableChange::Kind> /*type*/) {
+    return std::array{"change", "create", "drop"};
+}
+
+}  // namespace redeliver::reports::trace_format

@@ -16,7 +16,7 @@ namespace redeliver::reports {
 /// A promise that the trial broke, and the explanation found by rerunning the trial with changes.
 struct WhyBroken {
     std::string promise;
-    scenarios::Explanation explanation;
+    explore::Explanation explanation;
 };
 
 /// Converts a recorded step into a TraceStep, without its changes to tables.
@@ -24,11 +24,11 @@ TraceStep trace_step(const scenarios::Recording& recording, const sim::Step& ste
 
 /// The part of a trace that says what happened. Its promises have only their names, because their
 /// verdicts and explanations take longer to write than the steps.
-Trace trace_of_steps(const Trial& trial, const scenarios::States& states);
+Trace trace_of_steps(const Trial& trial, const explore::States& states);
 
 /// Builds the trace of one trial, without neighbours. `states` supplies that trial's tables. If
 /// `why` is given, the sentences about its promise use the explanation's findings.
-Trace trace_of(const Trial& trial, const scenarios::States& states,
+Trace trace_of(const Trial& trial, const explore::States& states,
                const std::optional<WhyBroken>& why = {}, const TraceWindow& window = {});
 
 }  // namespace redeliver::reports

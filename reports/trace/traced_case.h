@@ -21,12 +21,12 @@ enum class WindowSize : std::uint8_t {
 /// The trace of a case, with its neighbours (reruns with one change) unless hints are hidden.
 /// `replay` is the command that replays the case. Throws BadInput if `window.around` is beyond the
 /// trial's last step.
-Trace traced_case(scenarios::TrialRunner& runner, const scenarios::Case& of,
+Trace traced_case(explore::TrialRunner& runner, const scenarios::Case& of,
                   const std::optional<WhyBroken>& why, const std::string& replay,
-                  scenarios::Hints hints, const TraceWindow& window = {},
+                  explore::Hints hints, const TraceWindow& window = {},
                   WindowSize size = WindowSize::fitted);
 
 /// The trace of the shrunk case, with its explanation. `explained.file` must be set.
-Trace traced_case(scenarios::TrialRunner& runner, const explore::ExplainedCase& explained);
+Trace traced_case(explore::TrialRunner& runner, const explore::ExplainedCase& explained);
 
 }  // namespace redeliver::reports

@@ -2,8 +2,8 @@
 
 namespace redeliver::reports {
 
-std::string_view document_word(scenarios::Expected expected) {
-    using scenarios::Expected;
+std::string_view document_word(explore::Expected expected) {
+    using explore::Expected;
     switch (expected) {
     case Expected::holds: return "holds";
     case Expected::breaks: return "breaks";

@@ -11,7 +11,7 @@
 /// Words that documents have for values; their schemas list them.
 namespace redeliver::reports {
 
-std::string_view document_word(scenarios::Expected expected);
+std::string_view document_word(explore::Expected expected);
 std::string_view document_word(sim::Ending ending);
 std::string_view document_word(Judgement::Outcome outcome);
 

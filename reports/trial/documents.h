@@ -20,11 +20,11 @@ namespace redeliver::reports {
 /// `replay --json`: the trial, every step with its edges and its words, verdicts, totals.
 /// `divergence` is of a case that was replayed: where it first differs, if it does.
 std::string replay_document(const Trial& trial,
-                            const std::optional<scenarios::Divergence>& divergence,
+                            const std::optional<explore::Divergence>& divergence,
                             std::optional<sim::Instant> old_end = {});
 
 /// `replay --at STEP --json`: the tables after the step, with what it changed.
-std::string state_document(const scenarios::StateChange& change);
+std::string state_document(const explore::StateChange& change);
 
 /// `list --json`.
 std::string stories_document(const std::vector<scenarios::Scenario>& stories);

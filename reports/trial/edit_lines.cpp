@@ -77,7 +77,7 @@ std::vector<EditLine> difference(const StepLines& before, const StepLines& after
 
 }  // namespace
 
-std::vector<EditLine> edit_lines(const scenarios::Variation::Edit& edit) {
+std::vector<EditLine> edit_lines(const explore::Variation::Edit& edit) {
     std::vector<EditLine> lines;
     if (const std::optional<StepLines> after = step_lines(edit.after)) {
         lines = difference(step_lines(edit.before.value_or("")).value_or(StepLines{}), *after);

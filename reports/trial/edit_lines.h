@@ -22,6 +22,6 @@ struct EditLine {
     std::string text;  ///< Includes the `+` or `-` and the indentation.
 };
 
-std::vector<EditLine> edit_lines(const scenarios::Variation::Edit& edit);
+std::vector<EditLine> edit_lines(const explore::Variation::Edit& edit);
 
 }  // namespace redeliver::reports

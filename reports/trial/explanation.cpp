@@ -22,12 +22,12 @@ namespace redeliver::reports {
 
 namespace {
 
+using explore::Explanation;
+using explore::FaultNeed;
+using explore::Minimality;
+using explore::Variation;
 using properties::Holds;
-using scenarios::Explanation;
-using scenarios::FaultNeed;
-using scenarios::Minimality;
 using scenarios::Scenario;
-using scenarios::Variation;
 
 constexpr std::size_t label_width = 12;
 
@@ -50,7 +50,7 @@ constexpr const char* without_schedule_option = " --without-schedule";
 
 std::string with_option(const Variation& variation) { return " " + set_options(variation); }
 
-std::string chance_options(const scenarios::LastChance& chance) {
+std::string chance_options(const explore::LastChance& chance) {
     sim::ensure(chance.after != sim::no_step, "there was a chance to show");
     return fmt::format(" --branch-after {} --branch-seed {}", chance.after, chance.seed);
 }
@@ -76,9 +76,8 @@ std::vector<Size> sizes_of(const ExplainedCase& explained) {
     std::vector<Size> sizes = {
         {"fault", before.plan.faults.size(), after.plan.faults.size()},
         {"message", before.plan.messages.size(), after.plan.messages.size()}};
-    const scenarios::SystemKind& system = system_of(before.scenario);
-    const auto had = system.actor_groups(before.scenario, before.plan);
-    const auto has = system.actor_groups(after.scenario, after.plan);
+    const auto had = actor_groups(before.scenario, before.plan);
+    const auto has = actor_groups(after.scenario, after.plan);
     const std::vector<std::string> nodes = node_names(before.scenario);
     for (std::size_t i = had.size(); i-- > 0;)
         if (std::ranges::count(nodes, scenarios::numbered(had[i].name, 1)) > 0)
@@ -103,7 +102,7 @@ std::string choices_text(const ExplainedCase& explained) {
 }
 
 std::string minimality_text(const ExplainedCase& explained) {
-    const scenarios::Shrunk& shrunk = explained.shrunk;
+    const explore::Shrunk& shrunk = explained.shrunk;
     const std::string trials = counted(shrunk.trials, "trial");
     if (shrunk.minimality == Minimality::budget_ended)
         return fmt::format("the budget ran out after {}; there may be a smaller case", trials);
@@ -180,7 +179,7 @@ std::string fix_lines(const ExplainedCase& explained, const Variation& fix, cons
 
 std::string variation_lines(const ExplainedCase& explained, const Look& look) {
     const Explanation& explanation = explained.explanation;
-    if (explanation.hints == scenarios::Hints::hidden) return {};
+    if (explanation.hints == explore::Hints::hidden) return {};
     std::string text;
     for (const Variation& each : explanation.suggestions())
         text += fix_lines(explained, each, look);
@@ -192,10 +191,10 @@ std::string variation_lines(const ExplainedCase& explained, const Look& look) {
 // ------------------------------------------------------------------ the last chance
 
 std::string chance_text(const ExplainedCase& explained) {
-    const scenarios::LastChance& chance = explained.explanation.last_chance;
+    const explore::LastChance& chance = explained.explanation.last_chance;
     const scenarios::Recording& recording = *explained.result.recording;
     const sim::Step& step = *find_step(recording, chance.after);
-    const bool is_halved = chance.search == scenarios::LastChance::Search::halving;
+    const bool is_halved = chance.search == explore::LastChance::Search::halving;
     return fmt::format(
         "step {}, {}: {} From there on, without further faults, {} of {} continuations {} the "
         "promise; "
@@ -204,7 +203,7 @@ std::string chance_text(const ExplainedCase& explained) {
         chance.keeping == 1 ? "keeps" : "keep", is_halved ? " (found by bisection)" : "");
 }
 
-std::string no_chance_text(const scenarios::LastChance& chance) {
+std::string no_chance_text(const explore::LastChance& chance) {
     if (chance.back_to == 0) return "the budget ran out before any continuation was tried";
     const std::string in_all = fmt::format("in each of {} continuations", chance.futures);
     if (chance.back_to == 1)
@@ -215,7 +214,7 @@ std::string no_chance_text(const scenarios::LastChance& chance) {
 }
 
 std::string chance_lines(const ExplainedCase& explained, const Look& look) {
-    const scenarios::LastChance& chance = explained.explanation.last_chance;
+    const explore::LastChance& chance = explained.explanation.last_chance;
     if (chance.after == sim::no_step)
         return labelled("last chance", Tone::plain, no_chance_text(chance), look);
     return labelled("last chance", Tone::plain, chance_text(explained), look) +
@@ -234,7 +233,7 @@ std::string how_to_keep(const ExplainedCase& explained, const Look& look) {
 }
 
 std::string need_lines(const ExplainedCase& explained, const Look& look) {
-    const scenarios::Shrunk& shrunk = explained.shrunk;
+    const explore::Shrunk& shrunk = explained.shrunk;
     std::string text;
     for (std::size_t fault = 0; fault < explained.explanation.faults.size(); ++fault)
         text += fault_lines(explained, fault, explained.explanation.faults[fault], look);
@@ -320,7 +319,7 @@ std::string reason_and_fix(const ExplainedCase& explained, const Look& look) {
     std::string text = sentence_lines(
         sentences(trial_of(explained), explained.broken(), explanation), "why ", label_width, look);
     text += need_lines(explained, look);
-    if (explanation.hints == scenarios::Hints::hidden) return text;
+    if (explanation.hints == explore::Hints::hidden) return text;
     text += "\n";
     if (explanation.passing.empty()) text += no_fix_line(explanation, 0, look);
     const std::vector<Variation> all = explanation.suggestions();
@@ -335,7 +334,7 @@ std::string reason_and_fix(const ExplainedCase& explained, const Look& look) {
 
 std::string explanation_text(const ExplainedCase& explained, Verbosity verbosity,
                              const Look& look) {
-    const scenarios::Shrunk& shrunk = explained.shrunk;
+    const explore::Shrunk& shrunk = explained.shrunk;
     return painted(Tone::strong, scenarios::printable(shrunk.best.scenario.name), look) +
            fmt::format(", seed {}: {} breaks\n", shrunk.best.seed, shrunk.breakage.promise) +
            explanation_lines(explained, verbosity, look, 0) + how_to_keep(explained, look);

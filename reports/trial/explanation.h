@@ -20,7 +20,7 @@ Trial trial_of(const ExplainedCase& explained);
 std::string replay_command(const ExplainedCase& explained);
 std::string replay_without(const ExplainedCase& explained, std::size_t fault);
 std::string replay_without_schedule(const ExplainedCase& explained);
-std::string replay_with(const ExplainedCase& explained, const scenarios::Variation& variation);
+std::string replay_with(const ExplainedCase& explained, const explore::Variation& variation);
 
 /// The command that replays the last chance: the last step after which some continuation of the
 /// trial still keeps the promise. Only valid if one was found.

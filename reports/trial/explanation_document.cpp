@@ -17,10 +17,10 @@ namespace redeliver::reports {
 
 namespace {
 
-using scenarios::Explanation;
-using scenarios::FaultNeed;
-using scenarios::Minimality;
-using scenarios::Variation;
+using explore::Explanation;
+using explore::FaultNeed;
+using explore::Minimality;
+using explore::Variation;
 
 std::string_view word(Minimality minimality) {
     return minimality == Minimality::one_minimal ? "one_minimal" : "budget_ended";
@@ -30,11 +30,11 @@ std::string_view word(properties::Breach breach) {
     return breach == properties::Breach::done ? "done" : "owed";
 }
 
-std::string_view word(scenarios::Expected expected) {
+std::string_view word(explore::Expected expected) {
     switch (expected) {
-    case scenarios::Expected::holds: return "holds";
-    case scenarios::Expected::breaks: return "breaks";
-    case scenarios::Expected::nothing: return "nothing";
+    case explore::Expected::holds: return "holds";
+    case explore::Expected::breaks: return "breaks";
+    case explore::Expected::nothing: return "nothing";
     }
     return "?";
 }
@@ -66,7 +66,7 @@ Json promise_json(const ExplainedCase& explained) {
     const scenarios::PromiseVerdict& broken = explained.broken();
     const auto content = explained.shrunk.breakage.content;
     return {{"name", broken.name},
-            {"expected", word(scenarios::expected_of(explained.original.scenario, broken.name))},
+            {"expected", word(explore::expected_of(explained.original.scenario, broken.name))},
             {"breach", word(broken.verdict.breach)},
             {"subject", explained.result.recording->text(broken.verdict.subject)},
             {"evidence", broken.verdict.evidence},
@@ -109,7 +109,7 @@ Json variation_json(const ExplainedCase& explained, const Variation& variation) 
                  {"whole_story",
                   {{"before", outcomes_json(variation.price.before)},
                    {"after", outcomes_json(variation.price.after)}}}};
-    const scenarios::Proof& proof = variation.proof;
+    const explore::Proof& proof = variation.proof;
     json.add("summary", fix_summary(variation));
     json.add("options", set_options(variation));
     json.add("proof",
@@ -134,15 +134,15 @@ Json variation_json(const ExplainedCase& explained, const Variation& variation) 
     return json;
 }
 
-Json rejection_json(const scenarios::Rejection& rejection) {
+Json rejection_json(const explore::Rejection& rejection) {
     return {{"change", rejection.change},
             {"reason", rejection.reason},
             {"fault", rejection.fault ? Json(fault_text(*rejection.fault)) : Json()}};
 }
 
 Json chance_json(const ExplainedCase& explained) {
-    const scenarios::LastChance& chance = explained.explanation.last_chance;
-    const bool is_halved = chance.search == scenarios::LastChance::Search::halving;
+    const explore::LastChance& chance = explained.explanation.last_chance;
+    const bool is_halved = chance.search == explore::LastChance::Search::halving;
     Json json = {{"search", is_halved ? "halving" : "every_step"},
                  {"futures", chance.futures},
                  {"from", chance.from},
@@ -155,7 +155,7 @@ Json chance_json(const ExplainedCase& explained) {
 }
 
 Json shrunk_json(const ExplainedCase& explained) {
-    const scenarios::Shrunk& shrunk = explained.shrunk;
+    const explore::Shrunk& shrunk = explained.shrunk;
     Json json = {{"minimality", word(shrunk.minimality)},
                  {"trials", shrunk.trials},
                  {"last_pass", shrunk.last_pass},

@@ -31,20 +31,20 @@ std::string labelled_at(std::string_view label, Tone tone, std::size_t margin,
 
 }  // namespace
 
-std::string_view fix_label(const scenarios::Variation& change) {
+std::string_view fix_label(const explore::Variation& change) {
     if (change.passes()) return "passes";
     return change.proof.is_finished ? "helps" : "unproven";
 }
 
-std::string set_options(const scenarios::Variation& change) {
+std::string set_options(const explore::Variation& change) {
     std::string text;
     for (const std::string& setting : change.settings())
         text += (text.empty() ? "--set " : " --set ") + shell_word(setting);
     return text;
 }
 
-std::string limits_text(const scenarios::Variation& change) {
-    const scenarios::Proof& proof = change.proof;
+std::string limits_text(const explore::Variation& change) {
+    const explore::Proof& proof = change.proof;
     std::string text;
     if (proof.longest_outage)
         text += "; survives outages of " + outage_text(*proof.longest_outage);
@@ -61,13 +61,13 @@ std::string limits_text(const scenarios::Variation& change) {
     return text;
 }
 
-std::string fix_summary(const scenarios::Variation& change) {
+std::string fix_summary(const explore::Variation& change) {
     return (change.says.empty() ? fmt::format("{} (now {})", change.setting, change.was)
                                 : change.says) +
            limits_text(change);
 }
 
-std::string proof_text(const scenarios::Proof& proof) {
+std::string proof_text(const explore::Proof& proof) {
     const std::string trials = counted(proof.trials, "trial");
     if (!proof.is_finished)
         return fmt::format(
@@ -80,9 +80,9 @@ std::string proof_text(const scenarios::Proof& proof) {
     return text;
 }
 
-std::string edits_text(const scenarios::Variation& change, std::size_t indent, const Look& look) {
+std::string edits_text(const explore::Variation& change, std::size_t indent, const Look& look) {
     std::string text;
-    for (const scenarios::Variation::Edit& edit : change.edits)
+    for (const explore::Variation::Edit& edit : change.edits)
         for (const EditLine& line : edit_lines(edit)) {
             const Tone tone = line.change == EditLine::Change::added     ? Tone::good
                               : line.change == EditLine::Change::removed ? Tone::bad
@@ -93,7 +93,7 @@ std::string edits_text(const scenarios::Variation& change, std::size_t indent, c
     return text;
 }
 
-std::string check_text(const scenarios::Variation& change, std::size_t margin, const Look& look) {
+std::string check_text(const explore::Variation& change, std::size_t margin, const Look& look) {
     if (!change.check) return {};
     std::string text;
     const auto add = [&](std::string_view label, const std::string& sentence) {
@@ -110,13 +110,13 @@ std::string check_text(const scenarios::Variation& change, std::size_t margin, c
     return text;
 }
 
-std::string rejection_text(const scenarios::Rejection& rejection) {
+std::string rejection_text(const explore::Rejection& rejection) {
     return fmt::format("{}; but {}{}", rejection.change, rejection.reason,
                        rejection.fault ? " (" + fault_text(*rejection.fault) + ")" : "");
 }
 
-std::string tried_text(const scenarios::Explanation& explanation) {
-    const bool has_ended = explanation.extent == scenarios::Explanation::Extent::budget_ended;
+std::string tried_text(const explore::Explanation& explanation) {
+    const bool has_ended = explanation.extent == explore::Explanation::Extent::budget_ended;
     if (explanation.variations == 0 && !has_ended)
         return "none of the repairs that redeliver knows fits this design";
     return counted(explanation.variations, "change") + " tried" +
@@ -124,15 +124,15 @@ std::string tried_text(const scenarios::Explanation& explanation) {
            (has_ended ? "; the budget ran out before all were tried" : "");
 }
 
-std::string no_fix_line(const scenarios::Explanation& explanation, std::size_t margin,
+std::string no_fix_line(const explore::Explanation& explanation, std::size_t margin,
                         const Look& look) {
     return labelled_at("no fix", Tone::faint, margin, tried_text(explanation), look);
 }
 
-std::string rejected_lines(const scenarios::Explanation& explanation, std::size_t margin,
+std::string rejected_lines(const explore::Explanation& explanation, std::size_t margin,
                            const Look& look) {
     std::string text;
-    for (const scenarios::Rejection& each : explanation.rejected)
+    for (const explore::Rejection& each : explanation.rejected)
         text += labelled_at("rejected", Tone::faint, margin, rejection_text(each), look);
     return text;
 }

@@ -41,7 +41,7 @@ std::string outcomes_text(const properties::Outcomes& outcomes) {
                        wait_text(outcomes.waits.percentile(99)));
 }
 
-std::string price_text(const scenarios::Price& price) {
+std::string price_text(const explore::Price& price) {
     const properties::Outcomes& before = price.before;
     const properties::Outcomes& after = price.after;
     std::vector<std::string> changes;

@@ -20,7 +20,7 @@ std::string outcomes_text(const properties::Outcomes& outcomes);
 /// Says how many seeds of the whole story were run, and how many broke the promise without the
 /// change. Then lists the numbers that the change affects: `lost 3 -> 0, longest wait never ->
 /// 31s`.
-std::string price_text(const scenarios::Price& price);
+std::string price_text(const explore::Price& price);
 
 Json outcomes_json(const properties::Outcomes& outcomes);
 

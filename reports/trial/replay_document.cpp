@@ -57,7 +57,7 @@ Json fault_json(const Trial& trial, std::uint32_t fault) {
         {"number", fault + 1}, {"text", fault_text(trial.plan.faults[fault])}, {"fired", !inert}};
 }
 
-Json divergence_json(const std::optional<scenarios::Divergence>& divergence) {
+Json divergence_json(const std::optional<explore::Divergence>& divergence) {
     if (!divergence) return Json();
     return {{"first_step", divergence->first}, {"is_exact", divergence->is_exact}};
 }
@@ -88,7 +88,7 @@ Json row_json(const StateTable& table, const StateRow& row) {
 }  // namespace
 
 std::string replay_document(const Trial& trial,
-                            const std::optional<scenarios::Divergence>& divergence,
+                            const std::optional<explore::Divergence>& divergence,
                             std::optional<sim::Instant> old_end) {
     const auto& result = trial.result;
     const Judgement judgement = judge(trial);
@@ -120,7 +120,7 @@ std::string replay_document(const Trial& trial,
                       {"steps", steps}});
 }
 
-std::string state_document(const scenarios::StateChange& change) {
+std::string state_document(const explore::StateChange& change) {
     Json tables = Json::list();
     for (const StateTable& table : state_tables(change)) {
         Json rows = Json::list();

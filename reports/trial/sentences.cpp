@@ -21,6 +21,7 @@
 #include "reports/steps/why.h"
 #include "reports/text/paragraph.h"
 #include "reports/text/words.h"
+#include "reports/trial/document_words.h"
 #include "reports/trial/explanation.h"
 #include "sim/happenings.h"
 
@@ -33,15 +34,15 @@ using sim::Step;
 using sim::StepNumber;
 
 /// The path of the change's setting: `worker.claim` for `worker.claim=never`.
-std::string_view path_in(const scenarios::Variation& variation) {
+std::string_view path_in(const explore::Variation& variation) {
     return std::string_view(variation.setting).substr(0, variation.setting.find('='));
 }
 
 /// The suggested value to mention as the cause. It must come from the story's `repaired_by` or be a
 /// default, and all faults must still fire with it. Any other change may have little to do with the
 /// cause.
-std::optional<scenarios::Variation> nearest(const scenarios::Explanation& explanation) {
-    using scenarios::Variation;
+std::optional<explore::Variation> nearest(const explore::Explanation& explanation) {
+    using explore::Variation;
     const std::vector<Variation> all = explanation.suggestions();
     if (all.empty()) return {};
     // Look for the single value, because the best fix may combine it with another.
@@ -74,11 +75,11 @@ std::set<sim::Subject> needed_messages(const Trial& trial,
     return messages;
 }
 
-Clues clues_in(const scenarios::Explanation& explanation, const Trial& trial) {
+Clues clues_in(const explore::Explanation& explanation, const Trial& trial) {
     Clues clues{.messages = needed_messages(trial, explanation.needed_messages)};
     std::vector<std::uint32_t> needed;
     for (std::uint32_t fault = 0; fault < explanation.faults.size(); ++fault)
-        if (explanation.faults[fault].need == scenarios::FaultNeed::Need::needed)
+        if (explanation.faults[fault].need == explore::FaultNeed::Need::needed)
             needed.push_back(fault);
     // If either of two faults causes the violation alone, neither counts as needed, although one is
     // the cause. So leave `faults` unset if the plan has faults but none is needed.
@@ -89,7 +90,7 @@ Clues clues_in(const scenarios::Explanation& explanation, const Trial& trial) {
 }
 
 /// A suffix that names the fixing value: `; with skip_done the promise holds`.
-std::string with_other_value(const scenarios::Variation& variation) {
+std::string with_other_value(const explore::Variation& variation) {
     return fmt::format("; with {} the promise holds",
                        variation.setting.substr(path_in(variation).size() + 1));
 }
@@ -258,7 +259,7 @@ std::string sentence_lines(const std::vector<Sentence>& sentences, std::string_v
 }
 
 std::vector<Sentence> sentences(const Trial& trial, const scenarios::PromiseVerdict& broken,
-                                const scenarios::Explanation& explanation) {
+                                const explore::Explanation& explanation) {
     const Recording& recording = *trial.result.recording;
     const properties::Verdict& verdict = broken.verdict;
     const Step* const breach = find_step(recording, verdict.step);

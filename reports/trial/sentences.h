@@ -31,7 +31,7 @@ Json sentence_json(const Sentence& sentence);
 /// fault has a sentence that names it, and the last sentence says which message broke the promise.
 /// Empty unless the verdict is a violation that names a step. The trial must have its recording.
 std::vector<Sentence> sentences(const Trial& trial, const scenarios::PromiseVerdict& broken,
-                                const scenarios::Explanation& explanation);
+                                const explore::Explanation& explanation);
 
 /// Formats each sentence after its time, with `label` before the first. The texts are aligned at
 /// `column`, or further right if a time needs more room. The lines of a script that the sentences

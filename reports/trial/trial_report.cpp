@@ -18,9 +18,9 @@ namespace redeliver::reports {
 
 namespace {
 
+using explore::Expected;
 using properties::Holds;
 using properties::Verdict;
-using scenarios::Expected;
 using scenarios::PromiseVerdict;
 
 constexpr std::string_view unnamed_harm = "BROKEN";
@@ -51,7 +51,7 @@ std::string finding(const Trial& trial, const Verdict& verdict) {
 std::string broken_text(const Trial& trial, const PromiseVerdict& promise) {
     const Verdict& verdict = promise.verdict;
     std::string_view expected;
-    switch (expected_of(trial.scenario, promise.name)) {
+    switch (explore::expected_of(trial.scenario, promise.name)) {
     case Expected::breaks: expected = "; the story expects it"; break;
     case Expected::holds: expected = "; the story expects it to hold"; break;
     case Expected::nothing: break;
@@ -79,7 +79,7 @@ std::string verdict_lines(std::string_view label, Tone tone, const std::string& 
 std::string broken_lines(const Trial& trial, const Look& look) {
     std::string lines;
     for (const PromiseVerdict& each : trial.result.verdicts)
-        if (each.verdict.holds == Holds::violated && !is_a_cost(trial.scenario, each.name))
+        if (each.verdict.holds == Holds::violated && !explore::is_a_cost(trial.scenario, each.name))
             lines += verdict_lines("broke", Tone::bad, broken_text(trial, each), look);
     return lines;
 }
@@ -88,7 +88,7 @@ std::string broken_lines(const Trial& trial, const Look& look) {
 std::string cost_lines(const Trial& trial, const Look& look) {
     std::string lines;
     for (const PromiseVerdict& each : trial.result.verdicts)
-        if (each.verdict.holds == Holds::violated && is_a_cost(trial.scenario, each.name))
+        if (each.verdict.holds == Holds::violated && explore::is_a_cost(trial.scenario, each.name))
             lines += verdict_lines("cost", Tone::plain, finding(trial, each.verdict), look);
     return lines;
 }
@@ -134,8 +134,8 @@ std::string end_text(const Trial& trial) {
                        fingerprint_text(trial.result.fingerprint));
 }
 
-std::string complaint(const scenarios::Objection& objection) {
-    using What = scenarios::Objection::What;
+std::string complaint(const explore::Objection& objection) {
+    using What = explore::Objection::What;
     switch (objection.what) {
     case What::promise_broken: return objection.name + " was expected to hold and broke";
     case What::promise_unbroken:
@@ -149,7 +149,7 @@ std::string complaint(const scenarios::Objection& objection) {
 std::string check_lines_text(const Trial& trial, const Look& look) {
     std::string text;
     std::size_t number = 0;
-    for (const scenarios::CheckLine& line : check_lines(trial.scenario, trial.result))
+    for (const explore::CheckLine& line : check_lines(trial.scenario, trial.result))
         text +=
             verdict_lines(fmt::format("check {}", ++number), line.passes ? Tone::good : Tone::bad,
                           line.text + "  " + std::string(tick(line.passes, look.charset)), look);
@@ -160,8 +160,8 @@ std::string check_lines_text(const Trial& trial, const Look& look) {
 
 Judgement judge(const Trial& trial) {
     Judgement judgement{.outcome = Judgement::Outcome::as_expected, .complaints = {}};
-    for (const scenarios::Objection& each : objections(trial.scenario, trial.result)) {
-        const bool is_cut_short = each.what == scenarios::Objection::What::cut_short;
+    for (const explore::Objection& each : objections(trial.scenario, trial.result)) {
+        const bool is_cut_short = each.what == explore::Objection::What::cut_short;
         // A definite failure outranks being cut short.
         if (is_cut_short && !judgement.complaints.empty()) continue;
         judgement.outcome =
@@ -175,7 +175,7 @@ std::string harm_shown(const Trial& trial) {
     std::vector<std::string_view> shown;
     for (const PromiseVerdict& each : trial.result.verdicts)
         if (each.verdict.holds == Holds::violated &&
-            expected_of(trial.scenario, each.name) == Expected::breaks)
+            explore::expected_of(trial.scenario, each.name) == Expected::breaks)
             shown.push_back(each.name);
     const properties::Outcomes& outcomes = trial.result.outcomes;
     return harm_of(shown, outcomes.lost > 0, outcomes.answered_twice > 0);
@@ -186,7 +186,7 @@ std::string expected_verdict(const Trial& trial) {
     bool have_all_held = true;
     std::vector<std::string> on_purpose;
     for (const auto& [name, verdict] : trial.result.verdicts) {
-        const Expected expected = expected_of(trial.scenario, name);
+        const Expected expected = explore::expected_of(trial.scenario, name);
         if (expected == Expected::holds) held += verdict.holds == Holds::holds ? 1 : 0;
         if (expected == Expected::holds) have_all_held &= verdict.holds == Holds::holds;
         if (expected == Expected::breaks && verdict.holds == Holds::violated)

@@ -25,14 +25,14 @@ struct Trial {
     const scenarios::Plan& plan;
     std::uint64_t seed;
     /// Must include the recording.
-    const scenarios::TrialResult& result;
+    const explore::TrialResult& result;
 };
 
 /// How one trial compares with its story's expectations. A promise under `breaks` must break in
 /// every trial only if all faults are pinned. An unreached `reaches` path or an untested `holds`
 /// promise is no complaint here, because those are checked over all seeds together.
 struct Judgement {
-    using Outcome = scenarios::Conclusion;
+    using Outcome = explore::Conclusion;
     Outcome outcome;
     /// One sentence for each unmet expectation.
     std::vector<std::string> complaints;

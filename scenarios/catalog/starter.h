@@ -10,7 +10,7 @@ namespace redeliver::scenarios {
 /// mostly with their defaults, and explains them in comments.
 ///
 /// For the chat system, that is a selection of its settings. A pipeline has a fixed text, from
-/// `SystemKind::starter`. Other systems get all their declared settings, plus the faults and
+/// `SystemSettings::starter`. Other systems get all their declared settings, plus the faults and
 /// promises of their default story.
 std::string starter_story(const std::string& name, const SystemKind& system);
 

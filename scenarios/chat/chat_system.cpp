@@ -169,7 +169,7 @@ private:
     ChatWorld chat_;
 };
 
-class ChatSystem final : public SystemKind {
+class ChatSystem final : public SystemKind, SearchSupport {
 public:
     ChatSystem() {
         steps_.add(step_texts::all());
@@ -190,13 +190,12 @@ public:
         return SystemKind::activity() | sim::kinds_of<model::StatusChanged>;
     }
     std::span<const FaultInfo> faults() const override { return orders::faults(); }
-    model::AdminTargets admin_targets() const override {
-        return {.stream = keys::runs,
-                .group = keys::workers,
-                .table = keys::runs_table,
-                .consumer = {}};
+    std::optional<model::AdminTargets> admin_targets() const override {
+        return model::AdminTargets{.stream = keys::runs,
+                                   .group = keys::workers,
+                                   .table = keys::runs_table,
+                                   .consumer = {}};
     }
-    bool survives_admin_commands() const override { return true; }
 
     std::vector<Member> members(const Scenario& scenario) const override {
         std::vector<Member> all;
@@ -239,14 +238,6 @@ public:
     }
     std::vector<std::string> worker_settings(const Scenario&) const override {
         return {"worker.count"};
-    }
-    std::vector<ActorGroup> actor_groups(const Scenario& scenario,
-                                         const Plan& plan) const override {
-        return actors_of_chat(scenario.system, plan);
-    }
-    std::optional<std::string> why_not_exhaustive(const Scenario& scenario,
-                                                  std::uint64_t seed) const override {
-        return why_chat_is_too_large(scenario, seed);
     }
 
     std::vector<Message> messages(const Scenario& scenario, std::uint64_t seed) const override {
@@ -299,6 +290,16 @@ public:
     }
     std::unique_ptr<Referee> make_referee() const override {
         return std::make_unique<ChatReferee>();
+    }
+
+    const SearchSupport* search_support() const override { return this; }
+    std::vector<ActorGroup> actor_groups(const Scenario& scenario,
+                                         const Plan& plan) const override {
+        return actors_of_chat(scenario.system, plan);
+    }
+    std::optional<std::string> why_not_exhaustive(const Scenario& scenario,
+                                                  std::uint64_t seed) const override {
+        return why_chat_is_too_large(scenario, seed);
     }
     std::unique_ptr<PreparedTrial> prepare(const Scenario& scenario,
                                            sim::StackPool& stacks) const override {

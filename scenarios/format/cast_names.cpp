@@ -39,7 +39,7 @@ FaultTargetNames::FaultTargetNames(const Scenario& scenario, std::uint64_t last_
       far_ends_(with(nodes_, {std::string(sim::all_other_nodes)})),
       servers_(servers_of(scenario)),
       operations_(operations_of(scenario)),
-      handler_steps_(system_of(scenario).handler_steps()),
+      handler_steps_(outline_of(scenario).handler_steps),
       last_message_(last_message) {}
 
 void FaultTargetNames::add_absent(const std::vector<std::string>& nodes) {

@@ -37,7 +37,7 @@ Vocabulary system_pointers(const SystemKind& system) {
             pointers.push_back("/system/" + path);
         }
         // A repair of a pipeline may add a handler, or change two that work together.
-        if (!system.handler_steps().empty()) pointers.emplace_back("/system/handlers");
+        if (!system.outline().handler_steps.empty()) pointers.emplace_back("/system/handlers");
         return {"value of the system", std::move(pointers)};
     }
     Writer writer;
@@ -133,7 +133,7 @@ void expectation_fields(Fields& in, Expectations& expect, const SystemKind& syst
     // `unreached` lists the paths of handler steps that need not run. It accepts any text: a
     // suggested fix can move a step, so an unknown path only causes a warning.
     constexpr std::size_t longest_path = 500;
-    if (!system.coverage_points().empty() &&
+    if (!system.outline().coverage_points.empty() &&
         in.has("unreached", has_unreached) == Fields::Presence::present)
         in.texts("unreached", expect.unreached, longest_path);
 }

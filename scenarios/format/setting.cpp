@@ -84,7 +84,7 @@ std::vector<std::string_view> absolute_keys(std::string_view path, const Value& 
             const auto section = std::string_view{each.path}.substr(0, each.path.find('.'));
             if (std::ranges::count(valid, section) == 0) valid.push_back(section);
         }
-    if (!system_of(story).handler_steps().empty())
+    if (!outline_of(story).handler_steps.empty())
         for (const std::string_view section : {"broker", "queues", "tables", "services"})
             if (std::ranges::count(valid, section) == 0) valid.push_back(section);
     if (std::ranges::find(valid, keys.front()) == valid.end()) {

@@ -73,7 +73,7 @@ std::string text_to_edit(std::string_view text) {
     json::Value expect = *root.find("expect");
     erase_member(root, "expect");
     // A pipeline expects all of its promises by default, and the user may add or remove some.
-    if (!system_of(story).handler_steps().empty()) {
+    if (!outline_of(story).handler_steps.empty()) {
         std::erase_if(expect.children,
                       [](const json::Value& each) { return each.key != "unreached"; });
         if (!expect.children.empty()) root.children.push_back(expect);

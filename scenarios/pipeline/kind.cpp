@@ -92,6 +92,34 @@ private:
     std::unique_ptr<StrainMeter> meter_;
 };
 
+std::vector<std::string> shared_operations(const Design& design) {
+    std::vector<std::string> operations;
+    for (const Table& table : design.tables)
+        if (table.is_keyed)
+            for (const char* const verb : {"SELECT ", "UPDATE "})
+                operations.push_back(verb + table.name);
+    for (const Handler& handler : design.handlers)
+        for_each_step(handler, [&](const Step& step) {
+            if (step.is_for_session)
+                operations.push_back(performed_operation(step, design.broker.kind));
+        });
+    return operations;
+}
+
+/// The design must outlive the outline.
+scenarios::DesignOutline outline_for(const Design& design) {
+    scenarios::DesignOutline outline{
+        .handler_steps = steps_to_pin(design),
+        .coverage_points = design.coverage_points,
+        .shared_operations = shared_operations(design),
+        .longest_timer = longest_timer(design),
+        .warnings = design.warnings,
+        .redesigns = [&design](std::string_view promise) { return repairs_for(design, promise); }};
+    for (const Promise& promise : design.promises)
+        outline.declared_promises.push_back(promise.name);
+    return outline;
+}
+
 /// The promises, nodes and settings of a pipeline depend on its design. So each distinct design
 /// gets its own SystemKind, which is cached until the program ends.
 class PipelineKind final : public own::OwnKind {
@@ -102,9 +130,8 @@ public:
                               "on any of six brokers.",
                    .stories = scenarios::embedded_pipeline_stories(),
                    .runs_in_threads = true}),
-          design_(design) {
-        for (const Promise& promise : design->promises) declared_.push_back(promise.name);
-    }
+          design_(design),
+          outline_(outline_for(*design)) {}
 
     static const PipelineKind& read(json::Reader& system) {
         static std::mutex mutex;
@@ -124,38 +151,13 @@ public:
         return design_->settings;
     }
     bool nests_settings() const override { return true; }
-    std::optional<std::vector<scenarios::Redesign>> redesigns(
-        std::string_view promise) const override {
-        return repairs_for(*design_, promise);
-    }
-    std::vector<scenarios::HandlerStep> handler_steps() const override {
-        return steps_to_pin(*design_);
-    }
-    std::span<const scenarios::CoveragePoint> coverage_points() const override {
-        return design_->coverage_points;
-    }
-    Duration longest_timer() const override { return pipeline::longest_timer(*design_); }
-    std::vector<std::string> warnings() const override { return design_->warnings; }
-    std::span<const std::string> declared_promises() const override { return declared_; }
+    const scenarios::DesignOutline& outline() const override { return outline_; }
     std::vector<std::string> worker_settings(const Scenario&) const override {
         std::vector<std::string> paths;
         for (const Handler& handler : design_->handlers)
             if (handler.trigger != Trigger::request && handler.count > 0)
                 paths.push_back("handlers." + handler.name + ".count");
         return paths;
-    }
-    std::vector<std::string> shared_operations() const override {
-        std::vector<std::string> operations;
-        for (const Table& table : design_->tables)
-            if (table.is_keyed)
-                for (const char* const verb : {"SELECT ", "UPDATE "})
-                    operations.push_back(verb + table.name);
-        for (const Handler& handler : design_->handlers)
-            for_each_step(handler, [&](const Step& step) {
-                if (step.is_for_session)
-                    operations.push_back(performed_operation(step, design_->broker.kind));
-            });
-        return operations;
     }
     std::span<const model::FaultInfo> faults() const override { return pipeline_faults(); }
     std::vector<std::string> ignored_keys(const Scenario& scenario) const override {
@@ -170,7 +172,7 @@ public:
 
 private:
     std::shared_ptr<const Design> design_;
-    std::vector<std::string> declared_;
+    scenarios::DesignOutline outline_;
 };
 
 }  // namespace

@@ -88,17 +88,49 @@ std::vector<std::string> other_values(const scenarios::Setting& setting) {
     return all;
 }
 
+std::span<const scenarios::Setting> own_settings(const Design& design) {
+    return std::span(design.servers.settings).first(design.own_settings);
+}
+
+/// A larger number would only dodge the timing of one fault, so only switches are tried.
+std::vector<scenarios::Redesign> redesigns_of(const Design& design) {
+    std::vector<scenarios::Redesign> all;
+    for (const scenarios::Setting& each : own_settings(design))
+        for (const std::string& other : other_values(each))
+            if (each.role == scenarios::Setting::Role::choice)
+                all.push_back({.settings = {other}, .says = "set " + other, .family = each.path});
+    all.append_range(pipeline::durability_repairs(design.servers));
+    return all;
+}
+
+/// The design must outlive the outline.
+scenarios::DesignOutline outline_for(const Design& design,
+                                     std::span<const properties::PromiseInfo> promises) {
+    scenarios::DesignOutline outline{
+        .handler_steps = steps_to_pin(design),
+        .coverage_points = design.servers.coverage_points,
+        .shared_operations = {design.seen.shared_operations.begin(),
+                              design.seen.shared_operations.end()},
+        .longest_timer = design.seen.longest_timer(design.longest_pause()),
+        .warnings = design.seen.warnings,
+        .script = &design.program->file,
+        .redesigns = [&design](std::string_view) { return redesigns_of(design); }};
+    for (const properties::PromiseInfo& each :
+         promises | std::views::drop(1) | std::views::take(design.promises.size()))
+        outline.declared_promises.emplace_back(each.name);
+    for (const scenarios::Setting& each : own_settings(design))
+        outline.alternative_settings.append_range(other_values(each));
+    return outline;
+}
+
 class ScriptKind final : public own::OwnKind {
 public:
     ScriptKind(const std::shared_ptr<const Design>& design, json::Value written)
         : OwnKind("script", maker_of(design),
                   {.summary = "A design in JavaScript.", .runs_in_threads = true}),
           design_(design),
-          written_(std::move(written)) {
-        for (const properties::PromiseInfo& each :
-             promises() | std::views::drop(1) | std::views::take(design->promises.size()))
-            declared_.emplace_back(each.name);
-    }
+          written_(std::move(written)),
+          outline_(outline_for(*design, promises())) {}
 
     const Design& design() const { return *design_; }
 
@@ -129,34 +161,7 @@ public:
         return message_count(story) <= few ? std::vector<std::string>() : OwnKind::smaller(story);
     }
     bool nests_settings() const override { return true; }
-    std::vector<scenarios::HandlerStep> handler_steps() const override {
-        return steps_to_pin(*design_);
-    }
-    std::span<const scenarios::CoveragePoint> coverage_points() const override {
-        return design_->servers.coverage_points;
-    }
-    std::vector<std::string> alternative_settings() const override {
-        std::vector<std::string> all;
-        for (const scenarios::Setting& each : own_settings()) all.append_range(other_values(each));
-        return all;
-    }
-    /// A larger number would only dodge the timing of one fault, so only switches are tried.
-    std::optional<std::vector<scenarios::Redesign>> redesigns(std::string_view) const override {
-        std::vector<scenarios::Redesign> all;
-        for (const scenarios::Setting& each : own_settings())
-            for (const std::string& other : other_values(each))
-                if (each.role == scenarios::Setting::Role::choice)
-                    all.push_back(
-                        {.settings = {other}, .says = "set " + other, .family = each.path});
-        all.append_range(pipeline::durability_repairs(design_->servers));
-        return all;
-    }
-    const model::SourceFile* script() const override { return &design_->program->file; }
-    Duration longest_timer() const override {
-        return design_->seen.longest_timer(design_->longest_pause());
-    }
-    std::vector<std::string> warnings() const override { return design_->seen.warnings; }
-    std::span<const std::string> declared_promises() const override { return declared_; }
+    const scenarios::DesignOutline& outline() const override { return outline_; }
     std::vector<std::string> worker_settings(const Scenario&) const override {
         std::vector<std::string> paths;
         for (const pipeline::Handler& handler : design_->servers.handlers)
@@ -164,22 +169,15 @@ public:
                 paths.push_back("handlers." + handler.name + ".count");
         return paths;
     }
-    std::vector<std::string> shared_operations() const override {
-        return {design_->seen.shared_operations.begin(), design_->seen.shared_operations.end()};
-    }
     std::span<const model::FaultInfo> faults() const override {
         return pipeline::pipeline_faults();
     }
 
 private:
-    std::span<const scenarios::Setting> own_settings() const {
-        return std::span(design_->servers.settings).first(design_->own_settings);
-    }
-
     std::shared_ptr<const Design> design_;
     /// The story's `system`, with the script's text and without `kind`.
     json::Value written_;
-    std::vector<std::string> declared_;
+    scenarios::DesignOutline outline_;
 };
 
 /// The text as an editor shows it: without a byte order mark, and with plain line ends.

@@ -267,9 +267,11 @@ private:
         const bool is_known = std::ranges::any_of(
             workers_, [&](std::size_t node) { return names_[node] == performer; });
         const FaultInfo& info = info_of(kind);
-        return info.effect(measures(info, draws), {.far_end = server,
-                                                   .worker = is_known ? performer : worker(draws),
-                                                   .admin = system_of(scenario_).admin_targets()});
+        return info.effect(
+            measures(info, draws),
+            {.far_end = server,
+             .worker = is_known ? performer : worker(draws),
+             .admin = system_of(scenario_).admin_targets().value_or(model::AdminTargets{})});
     }
 
     Measures measures(const FaultInfo& info, const Draws& draws) const {

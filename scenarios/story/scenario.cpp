@@ -94,7 +94,7 @@ Duration quiet_of(const Scenario& scenario) {
 
 std::vector<std::string> to_hold(const Scenario& scenario) {
     std::vector<std::string> all = listed_to_hold(scenario);
-    for (const std::string& promise : system_of(scenario).declared_promises())
+    for (const std::string& promise : outline_of(scenario).declared_promises)
         if (!std::ranges::contains(all, promise) && must_hold(scenario, promise))
             all.push_back(promise);
     return all;
@@ -102,7 +102,7 @@ std::vector<std::string> to_hold(const Scenario& scenario) {
 
 bool must_hold(const Scenario& scenario, std::string_view promise) {
     return std::ranges::contains(listed_to_hold(scenario), promise) ||
-           (std::ranges::contains(system_of(scenario).declared_promises(), promise) &&
+           (std::ranges::contains(outline_of(scenario).declared_promises, promise) &&
             !std::ranges::contains(scenario.expect.breaks, promise));
 }
 

@@ -23,16 +23,21 @@ std::uint64_t Deployment::changes() const {
     return sum;
 }
 
-std::vector<WordSetting> SystemKind::word_settings(const Scenario& scenario) const {
+std::vector<WordSetting> SystemSettings::word_settings(const Scenario& scenario) const {
     std::vector<WordSetting> all;
     for (const Setting& setting : settings(scenario))
         all.push_back({setting.path, {setting.words.begin(), setting.words.end()}});
     return all;
 }
 
-std::optional<std::string> SystemKind::why_not_exhaustive(const Scenario&, std::uint64_t) const {
-    return "only the chat system can be explored in every order: redeliver cannot tell when two "
-           "states of another system are the same";
+const DesignOutline& SystemKind::outline() const {
+    static const DesignOutline empty;
+    return empty;
+}
+
+std::vector<ActorGroup> actor_groups(const Scenario& scenario, const Plan& plan) {
+    const SearchSupport* const support = system_of(scenario).search_support();
+    return support == nullptr ? std::vector<ActorGroup>() : support->actor_groups(scenario, plan);
 }
 
 std::vector<MessageLife> SystemKind::lives(const Recording& recording) const {
@@ -99,35 +104,9 @@ const std::vector<const SystemKind*>& listed_systems() {
     return systems_of(user_systems().empty() ? Origin::built_in : Origin::user);
 }
 
-std::string operation_of(const HandlerStep& step) {
-    return std::string(handler_step_prefix) + step.step + ':' + step.handler;
-}
-
-HandlerStep handler_step_in(std::string_view operation) {
-    if (!operation.starts_with(handler_step_prefix)) return {};
-    operation.remove_prefix(handler_step_prefix.size());
-    const std::size_t colon = operation.find(':');
-    return {std::string(operation.substr(colon + 1)), std::string(operation.substr(0, colon))};
-}
-
 model::FaultLimits fault_limits(const Scenario& scenario) {
     return {system_of(scenario).thresholds(scenario), scenario.faults.longest,
             scenario.faults.replica_lag};
-}
-
-sim::Fault giving_up_on(std::string message) {
-    return {sim::AtStep{std::string(retry_of_users), std::move(message)}, sim::Fail{}};
-}
-
-bool is_giving_up(const sim::Fault& fault) {
-    const auto* const step = std::get_if<sim::AtStep>(&fault.when);
-    return step != nullptr && step->operation == retry_of_users &&
-           std::holds_alternative<sim::Fail>(fault.what);
-}
-
-bool SystemKind::is_implied(std::string_view promise) const {
-    const std::span<const std::string> declared = declared_promises();
-    return !declared.empty() && !std::ranges::contains(declared, promise);
 }
 
 std::string_view challenge_of(const Scenario& scenario, std::string_view promise) {

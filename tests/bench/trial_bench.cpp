@@ -8,7 +8,7 @@
 #include "scenarios/catalog/catalog.h"
 
 // What whole trials cost: `standard` in trials per second, `long` in messages per second.
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace {
 
 void standard(benchmark::State& state) {
@@ -49,4 +49,4 @@ BENCHMARK(standard)
 BENCHMARK(long_trial)->ArgName("workers")->Arg(8)->Arg(100)->Unit(benchmark::kMillisecond);
 
 }  // namespace
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

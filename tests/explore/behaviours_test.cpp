@@ -6,7 +6,7 @@
 
 #include "explore/search/journal.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace {
 
 TEST(Behaviours, AreCountedExactlyUpToTheLimit) {
@@ -38,4 +38,4 @@ TEST(Behaviours, BeyondTheLimitShardsGiveTheSameEstimateAsOneLoop) {
 }
 
 }  // namespace
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

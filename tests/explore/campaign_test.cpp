@@ -9,7 +9,7 @@
 #include "scenarios/catalog/catalog.h"
 #include "tests/explore/trial_worlds.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace campaign_test {
 
 using model::Operation;
@@ -227,4 +227,4 @@ TEST(Campaign, PassesOnWhatATrialThrows) {
 }
 
 }  // namespace campaign_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

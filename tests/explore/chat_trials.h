@@ -6,7 +6,7 @@
 #include "scenarios/chat/chat_world.h"
 
 /// Trials of the chat system that look behind the seam, at its servers.
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 
 /// What is there when a trial has ended, read from the models and the users and from no step.
 struct FinalState {
@@ -42,4 +42,4 @@ inline TrialResult run_before(TrialRunner& runner, model::Witness& witness,
     return runner.run(chat, scenario, plan, Level::ledger);
 }
 
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

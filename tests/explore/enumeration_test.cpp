@@ -13,7 +13,7 @@
 #include "scenarios/story/system_kind.h"
 #include "tests/explore/exploration_systems.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace enumeration_test {
 
 using model::Operation;
@@ -258,4 +258,4 @@ TEST(Pairs, FindWhatNoSingleFaultDoes) {
 }
 
 }  // namespace enumeration_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -19,7 +19,7 @@
 #include "scenarios/format/codec.h"
 #include "tests/explore/exploration_systems.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace exhaustive_test {
 
 using testing::IsSubsetOf;
@@ -195,4 +195,4 @@ TEST(Exhaustive, RefusesWhatIsNotTiny) {
 }
 
 }  // namespace exhaustive_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

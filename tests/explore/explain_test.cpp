@@ -13,7 +13,7 @@
 #include "explore/trial/knobs.h"
 #include "tests/explore/shrunk_stories.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace explain_test {
 
 using properties::Holds;
@@ -229,4 +229,4 @@ TEST(WithoutFaults, KeepsTheOthersInTheirOrder) {
 }
 
 }  // namespace explain_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -13,7 +13,7 @@
 #include "tests/explore/trial_worlds.h"
 
 /// Systems that explorations are tried on.
-namespace redeliver::scenarios::worlds {
+namespace redeliver::explore::worlds {
 
 /// Two workers who wait for nothing long, so that trials are short.
 inline Scenario hasty(std::uint32_t messages) {
@@ -97,4 +97,4 @@ inline std::set<Breach> breaches_of(Strategy& strategy, std::optional<std::uint6
     return breaches;
 }
 
-}  // namespace redeliver::scenarios::worlds
+}  // namespace redeliver::explore::worlds

@@ -11,7 +11,7 @@
 #include "explore/search/seeded.h"
 #include "scenarios/catalog/catalog.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace exploration_test {
 
 TEST(RandomStrategy, ComesToWhatRunComesTo) {
@@ -120,4 +120,4 @@ TEST(Exploration, KeepsTheFirstPlanThatBreaksAPromise) {
 }
 
 }  // namespace exploration_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

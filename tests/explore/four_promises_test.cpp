@@ -11,7 +11,7 @@
 #include "scenarios/catalog/catalog.h"
 #include "scenarios/format/codec.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace four_promises_test {
 
 Exploration with_crashes(const Scenario& story, std::uint64_t seed,
@@ -69,4 +69,4 @@ TEST(FourPromises, NeedEachSafeguardThatTheStoryNames) {
 }
 
 }  // namespace four_promises_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -11,7 +11,7 @@
 #include "explore/shrink/breakage.h"
 #include "scenarios/format/codec.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace holds_property_test {
 
 class RandomStory {
@@ -97,4 +97,4 @@ TEST(HoldsProperty, AViolationFailsTheExplorationWhateverBreaksAsExpected) {
 }
 
 }  // namespace holds_property_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -12,7 +12,7 @@
 #include "scenarios/format/codec.h"
 #include "tests/explore/exploration_systems.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace mutation_test {
 
 Exploration mutated(const Scenario& story, std::uint64_t trials, std::uint32_t jobs = 1) {
@@ -71,4 +71,4 @@ TEST(Mutation, ComesToTheSameWithOneThreadAndWithTwo) {
 }
 
 }  // namespace mutation_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

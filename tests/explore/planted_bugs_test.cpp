@@ -20,7 +20,7 @@
 #include "scenarios/story/embedded.h"
 #include "tests/source_root.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace planted_bugs_test {
 
 using testing::ElementsAre;
@@ -228,4 +228,4 @@ TEST(PlantedBugs, AreCountedInTheManual) {
 }
 
 }  // namespace planted_bugs_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

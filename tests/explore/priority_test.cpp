@@ -15,7 +15,7 @@
 #include "tests/explore/shrunk_stories.h"
 #include "tests/scenarios/single_changes.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace priority_test {
 
 using testing::AllOf;
@@ -127,4 +127,4 @@ TEST(Priority, ComesToTheSameWithOneThreadAndWithTwo) {
 }
 
 }  // namespace priority_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -15,7 +15,7 @@
 #include "scenarios/json/bad_input.h"
 #include "sim/fault_table.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace setting_effects_test {
 
 std::vector<std::string> other_values(const Knob& knob) {
@@ -91,4 +91,4 @@ TEST(Settings, EachOfEachSystemChangesSomeTrial) {
 }
 
 }  // namespace setting_effects_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

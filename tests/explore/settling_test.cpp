@@ -17,7 +17,7 @@
 #include "scenarios/format/codec.h"
 #include "scenarios/json/bad_input.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace settling_test {
 
 using Json = nlohmann::ordered_json;
@@ -190,4 +190,4 @@ RC_GTEST_PROP(Settling, ASettledChatHasNothingLeftToDo, ()) {
 }
 
 }  // namespace settling_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

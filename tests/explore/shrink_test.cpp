@@ -14,7 +14,7 @@
 #include "tests/explore/trial_worlds.h"
 #include "tests/scenarios/single_changes.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace shrink_test {
 
 using namespace std::chrono_literals;
@@ -393,4 +393,4 @@ TEST(RoundTimes, OfAPlanAreCountedAndChangedInOneOrder) {
 }
 
 }  // namespace shrink_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

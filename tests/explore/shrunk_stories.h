@@ -15,7 +15,7 @@
 #include "sim/fault_table.h"
 
 /// What tests of the shrinker and of explanations share. Nothing here uses either.
-namespace redeliver::scenarios::shrunk {
+namespace redeliver::explore::shrunk {
 
 /// A story of the catalogue with settings, under the plan of a seed.
 inline Case case_of(std::string_view story, std::uint64_t seed = 1,
@@ -56,4 +56,4 @@ inline std::optional<std::string> breach(const Case& of, std::string_view promis
     return {};
 }
 
-}  // namespace redeliver::scenarios::shrunk
+}  // namespace redeliver::explore::shrunk

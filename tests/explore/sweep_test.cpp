@@ -16,7 +16,7 @@
 #include "scenarios/json/units.h"
 #include "tests/explore/trial_worlds.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace sweep_test {
 
 using testing::ElementsAre;
@@ -234,4 +234,4 @@ TEST(SweepRecommendation, TriesEverySingleFaultWhereSomethingMustNeverHappen) {
 }
 
 }  // namespace sweep_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

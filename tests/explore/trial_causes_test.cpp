@@ -10,7 +10,7 @@
 #include "scenarios/story/system_kind.h"
 #include "tests/explore/trial_worlds.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace trial_causes_test {
 
 using sim::StepNumber;
@@ -100,4 +100,4 @@ TEST(TrialCauses, LeadFromTheSecondWorkOverTheClaimToTheCrash) {
 }
 
 }  // namespace trial_causes_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

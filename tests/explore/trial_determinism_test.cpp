@@ -9,7 +9,7 @@
 #include "scenarios/story/system_kind.h"
 #include "tests/explore/trial_worlds.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace trial_determinism_test {
 
 using model::Content;
@@ -265,4 +265,4 @@ TEST(TrialCase, NamesACheckpointBeyondTheHashedSteps) {
 }
 
 }  // namespace trial_determinism_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -20,7 +20,7 @@
 #include "tests/explore/trial_worlds.h"
 #include "tests/source_root.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace trial_frozen_cases_test {
 
 namespace fs = std::filesystem;
@@ -79,4 +79,4 @@ TEST(FrozenCases, ReplayToTheirFingerprintAndVerdicts) {
 }
 
 }  // namespace trial_frozen_cases_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

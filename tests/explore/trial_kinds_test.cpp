@@ -18,7 +18,7 @@
 #include "scenarios/story/system_kind.h"
 #include "tests/explore/trial_worlds.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace trial_kinds_test {
 
 /// Kinds that nobody judges by: they say how something came about, to readers and to the
@@ -197,4 +197,4 @@ TEST_F(StepKinds, AreJudgedAsTheTrialJudgedThem) {
 }
 
 }  // namespace trial_kinds_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -4,7 +4,7 @@
 
 #include "tests/explore/trial_worlds.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace trial_lengths_test {
 
 using model::Operation;
@@ -57,4 +57,4 @@ TEST(LongTrial, SeesASecondReplyFiftyThousandMessagesLater) {
 }
 
 }  // namespace trial_lengths_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -13,7 +13,7 @@
 #include "tests/explore/chat_trials.h"
 #include "tests/explore/trial_worlds.h"
 
-namespace redeliver::scenarios {
+namespace redeliver::explore {
 namespace trial_reconcile_test {
 
 namespace chat = model::database::chat;
@@ -69,7 +69,7 @@ std::vector<std::string> differences(TrialRunner& runner, const Scenario& scenar
     const Plan plan = plan_of(runner, scenario, seed);
     const properties::Ledger ledger =
         ledger_of(runner.run(scenario, plan, seed, Level::everything));
-    const FinalFacts facts = facts_of(scenarios::final_state(runner, scenario, plan, seed));
+    const FinalFacts facts = facts_of(explore::final_state(runner, scenario, plan, seed));
     std::vector<std::string> lines = properties::disagreements(facts, ledger);
     if (lines.empty() && properties::reckon(facts) != properties::reckon(ledger))
         lines.push_back("the sums differ");
@@ -103,7 +103,7 @@ TEST(TrialReconciliation, CountsALostRunInTheTablesAlone) {
     const Plan plan = plan_of(runner, scenario, 1);
 
     const auto found =
-        properties::reckon(facts_of(scenarios::final_state(runner, scenario, plan, 1)));
+        properties::reckon(facts_of(explore::final_state(runner, scenario, plan, 1)));
 
     EXPECT_EQ(found, (properties::Reckoning{.lost = 1, .rows = 2, .replies = 1, .entries = 2}));
 }
@@ -120,7 +120,7 @@ TEST(TrialReconciliation, CountsADuplicatedReplyInTheTablesAlone) {
     const Plan plan = plan_of(runner, scenario, 1);
 
     const auto found =
-        properties::reckon(facts_of(scenarios::final_state(runner, scenario, plan, 1)));
+        properties::reckon(facts_of(explore::final_state(runner, scenario, plan, 1)));
 
     EXPECT_EQ(found,
               (properties::Reckoning{.duplicated = 1, .rows = 1, .replies = 2, .entries = 1}));
@@ -131,9 +131,9 @@ TEST(TrialReconciliation, LeavesTheFingerprintAsItIs) {
     const Scenario story = *find_story("standard");
     const Plan plan = plan_of(runner, story, 4);
     const std::uint64_t before = runner.run(story, plan, 4, Level::ledger).fingerprint;
-    scenarios::final_state(runner, story, plan, 4);
+    explore::final_state(runner, story, plan, 4);
     EXPECT_EQ(runner.run(story, plan, 4, Level::ledger).fingerprint, before);
 }
 
 }  // namespace trial_reconcile_test
-}  // namespace redeliver::scenarios
+}  // namespace redeliver::explore

@@ -8,7 +8,7 @@
 #include "explore/search/enumeration.h"
 #include "tests/explore/trial_worlds.h"
 
-namespace redeliver::scenarios::trial_series_test {
+namespace redeliver::explore::trial_series_test {
 
 class Checkpoints : public testing::Test {
 protected:
@@ -88,4 +88,4 @@ TEST_F(Checkpoints, LeaveStaticsOnTheHeap) {
     EXPECT_EQ(arena.used().size(), before + 96);
 }
 
-}  // namespace redeliver::scenarios::trial_series_test
+}  // namespace redeliver::explore::trial_series_test

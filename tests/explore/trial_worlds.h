@@ -16,7 +16,7 @@
 #include "tests/explore/chat_trials.h"
 
 /// Small systems in which one thing happens, for the tests of this folder.
-namespace redeliver::scenarios::worlds {
+namespace redeliver::explore::worlds {
 
 using model::Content;
 using sim::Point;
@@ -66,7 +66,7 @@ public:
         TrialRunner runner;
         plan_ = plan_of(runner, scenario_, seed);
         result_ = runner.run(scenario_, plan_, seed, Level::everything);
-        final_ = scenarios::final_state(runner, scenario_, plan_, seed);
+        final_ = explore::final_state(runner, scenario_, plan_, seed);
     }
 
     const TrialResult& result() const { return result_; }
@@ -122,4 +122,4 @@ private:
     FinalState final_;
 };
 
-}  // namespace redeliver::scenarios::worlds
+}  // namespace redeliver::explore::worlds

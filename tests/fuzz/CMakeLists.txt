@@ -43,7 +43,7 @@ instrument(resp model/redis/resp/*.cpp)
 instrument(resp_steps model/redis/wire/*.cpp)
 instrument(sql scenarios/own/sql_*.cpp)
 instrument(sqs model/sqs/wire/*.cpp)
-instrument(trace reports/trace/trace_reader.cpp reports/trace/trace_file.cpp reports/trace/older_traces.cpp)
+instrument(trace reports/trace/trace_reader.cpp reports/trace/trace_file.cpp reports/trace/trace_migration.cpp)
 instrument(workers tester/setup/case.cpp tester/setup/option_values.cpp tester/evidence/messages/decoding.cpp
     tester/setup/accept/known.cpp tester/setup/accept/accepted_endings.cpp tester/setup/accept/accepted_findings.cpp
     tester/setup/accept/accepted_windows.cpp tester/setup/accept/accept_line.cpp tester/setup/accept/fault_pattern.cpp

@@ -16,10 +16,10 @@ TEST(CatalogueScreen, ShowsAHeadlinePromiseThatOnlyAnotherCrashBreaks) {
     scenarios::Scenario story = scenarios::find_story(headline_story).value();
     apply_setting(story, "republisher.republish=never");
     story.faults.pinned.pop_back();
-    const auto strategy = enumerate(story, {.variants = {scenarios::FaultVariant::crash}});
+    const auto strategy = explore::enumerate(story, {.variants = {scenarios::FaultVariant::crash}});
     const std::string text =
-        headline_promises(story, run_story(story, {.seeds = 2}),
-                          scenarios::explore(story, *strategy, {}), {.width = 40});
+        headline_promises(story, explore::run_story(story, {.seeds = 2}),
+                          explore::explore(story, *strategy, {}), {.width = 40});
     EXPECT_THAT(text,
                 ContainsRegex("No accepted run is lost +held 2/2 +FAIL: broke [0-9]+/[0-9]+\n"));
     EXPECT_THAT(text, ContainsRegex("consumer group +broke 2/2 +broke [0-9]+/[0-9]+\n"));
@@ -28,7 +28,7 @@ TEST(CatalogueScreen, ShowsAHeadlinePromiseThatOnlyAnotherCrashBreaks) {
 TEST(CatalogueScreen, CountsTheStoriesOfASystemThatFail) {
     scenarios::Scenario story = scenarios::find_story(headline_story).value();
     apply_setting(story, "database.unique_reply=absent");
-    const std::vector results = {run_story(story, {.seeds = 2})};
+    const std::vector results = {explore::run_story(story, {.seeds = 2})};
     EXPECT_THAT(system_line("chat", results, {}), ContainsRegex("^chat +1 +1 +2 +1 FAIL\n"));
 }
 

@@ -23,10 +23,10 @@ class Catalogue : public testing::TestWithParam<std::string> {};
 
 TEST_P(Catalogue, LeadsFromEveryViolationBackToAFaultOrADecision) {
     const scenarios::Scenario scenario = scenarios::find_story(GetParam()).value();
-    scenarios::TrialRunner runner;
+    explore::TrialRunner runner;
     for (std::uint64_t seed = 1; seed <= 3; ++seed) {
-        const auto result = runner.run(scenario, plan_of(runner, scenario, seed), seed,
-                                       scenarios::Level::everything);
+        const auto result =
+            runner.run(scenario, plan_of(runner, scenario, seed), seed, explore::Level::everything);
         for (const auto& [promise, verdict] : result.verdicts) {
             if (verdict.holds != properties::Holds::violated) continue;
             EXPECT_NE(root_of(*result.recording, verdict), sim::no_step)

@@ -20,11 +20,11 @@
 namespace redeliver::reports {
 namespace chain_property_test {
 
+using explore::FaultNeed;
+using explore::TrialResult;
 using properties::Breach;
 using properties::Holds;
-using scenarios::FaultNeed;
 using scenarios::PromiseVerdict;
-using scenarios::TrialResult;
 
 /// How often each check had something to check.
 using Tally = std::map<std::string, int>;
@@ -110,14 +110,14 @@ void check_reads(const std::vector<Sentence>& chain, Tally& tally) {
     }
 }
 
-scenarios::Explanation try_without_each_fault(scenarios::TrialRunner& runner, const Trial& trial,
-                                              const PromiseVerdict& broken) {
-    scenarios::Explanation explanation;
+explore::Explanation try_without_each_fault(explore::TrialRunner& runner, const Trial& trial,
+                                            const PromiseVerdict& broken) {
+    explore::Explanation explanation;
     for (std::size_t fault = 0; fault < trial.plan.faults.size(); ++fault) {
         scenarios::Plan less = trial.plan;
-        less.faults = scenarios::without_faults(less.faults, {fault});
+        less.faults = explore::without_faults(less.faults, {fault});
         const TrialResult result =
-            runner.run(trial.scenario, less, trial.seed, scenarios::Level::ledger);
+            runner.run(trial.scenario, less, trial.seed, explore::Level::ledger);
         const Holds holds = verdict_of(result, broken.name).holds;
         explanation.faults.push_back(
             {holds == Holds::violated ? FaultNeed::Need::not_needed : FaultNeed::Need::needed,
@@ -126,9 +126,9 @@ scenarios::Explanation try_without_each_fault(scenarios::TrialRunner& runner, co
     return explanation;
 }
 
-void check_chain(scenarios::TrialRunner& runner, const Trial& trial, const PromiseVerdict& broken,
+void check_chain(explore::TrialRunner& runner, const Trial& trial, const PromiseVerdict& broken,
                  Tally& tally) {
-    const scenarios::Explanation explanation = try_without_each_fault(runner, trial, broken);
+    const explore::Explanation explanation = try_without_each_fault(runner, trial, broken);
     const std::vector<Sentence> chain = sentences(trial, broken, explanation);
     std::string text;
     for (const Sentence& sentence : chain) text += sentence.text + "\n";
@@ -145,13 +145,13 @@ void check_chain(scenarios::TrialRunner& runner, const Trial& trial, const Promi
 
 Tally check_stories(scenarios::Scenario (RandomStories::*make)(), std::uint32_t stories) {
     Tally tally;
-    scenarios::TrialRunner runner;
+    explore::TrialRunner runner;
     for (std::uint32_t seed = 1; seed <= stories && !testing::Test::HasFailure(); ++seed) {
         RandomStories random(seed);
         const scenarios::Scenario story = (random.*make)();
         SCOPED_TRACE("seed " + std::to_string(seed) + " of " + write_scenario(story));
         const scenarios::Plan plan = plan_of(runner, story, seed);
-        const TrialResult result = runner.run(story, plan, seed, scenarios::Level::everything);
+        const TrialResult result = runner.run(story, plan, seed, explore::Level::everything);
         if (is_cut_short(result)) continue;
         check_columns(result, tally);
         for (const PromiseVerdict& each : result.verdicts)

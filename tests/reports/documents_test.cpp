@@ -14,10 +14,10 @@ namespace documents_test {
 
 using Json = nlohmann::json;
 using namespace std::chrono_literals;
-using scenarios::Expected;
+using explore::Expected;
 
-scenarios::StoryResult story_result() {
-    scenarios::StoryResult result;
+explore::StoryResult story_result() {
+    explore::StoryResult result;
     result.name = "crash-before-xack";
     result.first_seed = 18446744073709551000u;
     result.seeds = 200;
@@ -31,11 +31,11 @@ scenarios::StoryResult story_result() {
                         .first_violating_seed = 18446744073709551001u}};
     result.reached = {{"order_broken", 4}};
     result.surprises = {
-        {scenarios::Surprise::promise_broken, "no_run_lost", "", 18446744073709551001u}};
+        {explore::Surprise::promise_broken, "no_run_lost", "", 18446744073709551001u}};
     return result;
 }
 
-std::string document_of(const scenarios::StoryResult& result) {
+std::string document_of(const explore::StoryResult& result) {
     scenarios::Scenario story;
     story.name = result.name;
     const Finding finding{.seed = 3,
@@ -83,7 +83,7 @@ TEST(RunDocument, OfNothingIsAsExpected) {
 }
 
 TEST(RunDocument, IsAsciiWhateverANameHolds) {
-    scenarios::StoryResult result = story_result();
+    explore::StoryResult result = story_result();
     result.name = "\x1b[2J \xc2\x9b \x7f \xff";
     for (const char c : document_of(result))
         EXPECT_TRUE(c == '\n' || (c >= 0x20 && c < 0x7f)) << static_cast<int>(c);
@@ -95,7 +95,7 @@ TEST(ReplayDocument, HoldsEveryStepWithItsEdgesAndWords) {
     scenarios::Plan plan;
     plan.faults = {
         {.when = sim::AtStep{.operation = "XACK", .subject = "run-6"}, .what = sim::Crash{}}};
-    scenarios::TrialResult result;
+    explore::TrialResult result;
     result.verdicts = {broken_at_second_work()};
     result.totals = {{"executions", 2}};
     result.recording = std::make_unique<scenarios::Recording>(crash_story());
@@ -119,7 +119,7 @@ TEST(ReplayDocument, HoldsEveryStepWithItsEdgesAndWords) {
 }
 
 TEST(StateDocument, MarksChangesWithTheOldValue) {
-    scenarios::StateChange change;
+    explore::StateChange change;
     change.texts = empty_recording();
     change.before.tables = {{"keys", {{"key"}, {"value"}}, {{"mark:run-6", "worker-1"}}}};
     change.after.tables = {{"keys", {{"key"}, {"value"}}, {{"mark:run-6", "worker-2"}}}};

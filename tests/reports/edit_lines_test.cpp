@@ -5,7 +5,7 @@
 namespace redeliver::reports {
 namespace edit_lines_test {
 
-std::string shown(const scenarios::Variation::Edit& edit) {
+std::string shown(const explore::Variation::Edit& edit) {
     std::string text;
     for (const EditLine& line : edit_lines(edit)) text += line.text + "\n";
     return text;

@@ -15,8 +15,8 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::Not;
 
-scenarios::Exploration with_hits() {
-    scenarios::Exploration result;
+explore::Exploration with_hits() {
+    explore::Exploration result;
     result.hits[{FaultKind::crash_worker, sim::Point::before_send}] = {
         .drawn = 30, .struck = 20, .effective = 12};
     result.hits[{FaultKind::reset, {}}] = {.drawn = 9, .struck = 9, .effective = 7};
@@ -41,7 +41,7 @@ TEST(Hits, AreTooFewWhereAnyKindAtAnyPhaseHasFewer) {
 }
 
 TEST(Hits, AreTooFewWhereNothingIsDrawn) {
-    EXPECT_THAT(scenarios::too_few_hits({}, 1),
+    EXPECT_THAT(explore::too_few_hits({}, 1),
                 ElementsAre("the story has no random faults, so there are no hits to count"));
 }
 

@@ -9,9 +9,8 @@
 namespace redeliver::reports {
 namespace repair_stories_test {
 
-scenarios::PromiseResult in_three_seeds(const scenarios::Scenario& story,
-                                        std::string_view promise) {
-    for (const scenarios::PromiseResult& each : run_story(story, {.seeds = 3}).promises)
+explore::PromiseResult in_three_seeds(const scenarios::Scenario& story, std::string_view promise) {
+    for (const explore::PromiseResult& each : explore::run_story(story, {.seeds = 3}).promises)
         if (each.name == promise) return each;
     return {};
 }
@@ -28,7 +27,7 @@ TEST(RepairStories, KeepThePromiseThatTheirHeadlineStoryBreaks) {
         EXPECT_EQ(in_three_seeds(broken, each.broken_promise).violated, 3U);
         EXPECT_EQ(in_three_seeds(repair, each.keeps).held, 3U);
         // So a run of the catalogue checks it in all seeds.
-        EXPECT_EQ(expected_of(repair, each.keeps), scenarios::Expected::holds);
+        EXPECT_EQ(explore::expected_of(repair, each.keeps), explore::Expected::holds);
     }
 }
 

@@ -25,10 +25,10 @@
 namespace redeliver::reports {
 namespace sentences_test {
 
+using explore::Explanation;
+using explore::FaultNeed;
+using explore::Level;
 using scenarios::Case;
-using scenarios::Explanation;
-using scenarios::FaultNeed;
-using scenarios::Level;
 using testing::AllOf;
 using testing::Contains;
 using testing::ElementsAre;
@@ -37,18 +37,18 @@ using testing::HasSubstr;
 using testing::Not;
 
 /// Enough to try every fault and the repair.
-constexpr scenarios::Patience brief = {.trials = 40};
+constexpr explore::Patience brief = {.trials = 40};
 
 struct Told {
-    scenarios::Shrunk shrunk;
+    explore::Shrunk shrunk;
     Explanation explanation;
     std::string subject;
     std::vector<Sentence> sentences;
 };
 
 /// Nothing where no promise breaks.
-std::optional<Told> told(const Case& broken, const scenarios::Patience& patience = brief) {
-    scenarios::TrialRunner runner;
+std::optional<Told> told(const Case& broken, const explore::Patience& patience = brief) {
+    explore::TrialRunner runner;
     auto shrunk = shrink(runner, broken, {.patience = {.trials = 3'000}});
     if (!shrunk) return {};
     const Case& best = shrunk->best;
@@ -61,12 +61,13 @@ std::optional<Told> told(const Case& broken, const scenarios::Patience& patience
     return Told{*std::move(shrunk), std::move(explanation), std::move(subject), std::move(all)};
 }
 
-std::optional<Told> told(std::string_view story, const scenarios::Patience& patience = brief) {
+std::optional<Told> told(std::string_view story, const explore::Patience& patience = brief) {
     const scenarios::Scenario scenario = scenarios::find_story(story).value();
-    scenarios::TrialRunner runner;
+    explore::TrialRunner runner;
     const scenarios::Plan plan = plan_of(runner, scenario, 1);
-    return told(make_case(scenario, plan, 1, runner.run(scenario, plan, 1, Level::everything)),
-                patience);
+    return told(
+        explore::make_case(scenario, plan, 1, runner.run(scenario, plan, 1, Level::everything)),
+        patience);
 }
 
 bool is_named(std::size_t fault, const std::vector<Sentence>& all) {

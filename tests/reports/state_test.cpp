@@ -72,8 +72,8 @@ scenarios::StateSnapshot state_with(redis::PendingSnapshot row, redis::Snapshot 
     return {.at = sim::at(5991ms), .tables = tables_of(data)};
 }
 
-scenarios::StateChange claim() {
-    scenarios::StateChange change;
+explore::StateChange claim() {
+    explore::StateChange change;
     change.texts = empty_recording();
     change.before = state_with(pending_row("worker-1", 1));
     change.after = state_with(pending_row("worker-2", 2));
@@ -102,7 +102,7 @@ TEST(StateText, MarksTheClaimInThePendingListWithTheOldOwner) {
 std::string states_of_one_run() {
     const scenarios::Scenario story = scenarios::find_story("tiny").value();
     const scenarios::Plan plan{.messages = {{.number = 6}}, .faults = {}};
-    scenarios::TrialRunner runner;
+    explore::TrialRunner runner;
     std::string text;
     for (sim::StepNumber step = 1; const auto change = runner.state_at(story, plan, 1, step);
          ++step)
@@ -125,7 +125,7 @@ TEST(StateText, ShowsWhatATransactionHasNotCommittedYet) {
 TEST(StateText, MakesAStrangersBytesHarmless) {
     redis::Snapshot data;
     data.strings["mark\r"] = {.value = std::string("\0\xff", 2), .expires_at = {}};
-    scenarios::StateChange change = claim();
+    explore::StateChange change = claim();
     change.after = state_with(pending_row("w\x1b[2J", 2), data);
     const std::string text = state_text(change, {});
     EXPECT_THAT(text, Not(HasSubstr("\x1b")));

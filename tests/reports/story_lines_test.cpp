@@ -8,8 +8,8 @@
 namespace redeliver::reports {
 namespace story_lines_test {
 
-using scenarios::Expected;
-using scenarios::Surprise;
+using explore::Expected;
+using explore::Surprise;
 using testing::HasSubstr;
 
 scenarios::Scenario story(std::string name) {
@@ -19,8 +19,8 @@ scenarios::Scenario story(std::string name) {
     return scenario;
 }
 
-scenarios::StoryResult result(std::string name) {
-    scenarios::StoryResult result;
+explore::StoryResult result(std::string name) {
+    explore::StoryResult result;
     result.name = std::move(name);
     result.seeds = 200;
     result.fingerprint = 3;
@@ -52,7 +52,7 @@ TEST(StoryLines, AlignUnderTheirHeading) {
 }
 
 TEST(StoryLines, SayInAWordThatAStoryIsWrong) {
-    scenarios::StoryResult wrong = result("short");
+    explore::StoryResult wrong = result("short");
     wrong.promises[0].violated = 12;
     wrong.surprises = {{Surprise::promise_broken, "no_run_lost", "in 12 of 200 seeds", 7}};
     const StoryLines lines({story("short")}, 200, {});
@@ -61,7 +61,7 @@ TEST(StoryLines, SayInAWordThatAStoryIsWrong) {
 }
 
 TEST(StoryLines, SayInAnotherWordThatSomethingWasNotShown) {
-    scenarios::StoryResult open = result("short");
+    explore::StoryResult open = result("short");
     open.reached[0].count = 0;
     open.surprises = {{Surprise::path_unreached, "claimed_from_a_dead_worker", "in 200 seeds", {}}};
     const StoryLines lines({story("short")}, 200, {});
@@ -70,7 +70,7 @@ TEST(StoryLines, SayInAnotherWordThatSomethingWasNotShown) {
 }
 
 TEST(StoryLines, CountWhatWasExcusedOfWhatIsJudged) {
-    scenarios::StoryResult forgetful = result("short");
+    explore::StoryResult forgetful = result("short");
     forgetful.promises[0].excused = 1'200;
     forgetful.promises[1].excused = 7;
     EXPECT_THAT(
@@ -82,7 +82,7 @@ TEST(StoryLines, CountWhatWasExcusedOfWhatIsJudged) {
 }
 
 TEST(StoryLines, TellWhatNobodyAnsweredAndNobodyLost) {
-    scenarios::StoryResult quiet = result("short");
+    explore::StoryResult quiet = result("short");
     quiet.outcomes.waits.add_unanswered();
     EXPECT_THAT(notes_of(story("short"), quiet, {}, Charset::ascii),
                 testing::ElementsAre("1 of 2 messages could have been answered and were not: set "
@@ -109,9 +109,9 @@ TEST(SummaryLine, CountsWhatWasRun) {
 
 TEST(SummaryLine, CountsWhatIsWrongAndWhatIsUnproven) {
     RunTotals totals;
-    scenarios::StoryResult wrong = result("one");
+    explore::StoryResult wrong = result("one");
     wrong.surprises = {{Surprise::total_differs, "replies", "expected 3, found 4", 1}};
-    scenarios::StoryResult open = result("two");
+    explore::StoryResult open = result("two");
     open.surprises = {{Surprise::promise_vacuous, "no_run_lost", "", {}}};
     totals.add(wrong);
     totals.add(open);
@@ -122,7 +122,7 @@ TEST(SummaryLine, CountsWhatIsWrongAndWhatIsUnproven) {
 
 TEST(PromiseNotes, SaySafeOnlyIfNothingBroke) {
     using testing::ElementsAre;
-    scenarios::StoryResult ran = result("short");
+    explore::StoryResult ran = result("short");
     ran.random_fired = {scenarios::FaultKind::reset};
     EXPECT_THAT(promise_notes(story("short"), ran),
                 ElementsAre("broken on purpose: work_is_executed_once", "held: no_run_lost",

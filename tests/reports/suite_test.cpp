@@ -15,8 +15,8 @@ namespace redeliver::reports {
 namespace suite_test {
 
 using namespace std::chrono_literals;
-using scenarios::Expected;
-using scenarios::Surprise;
+using explore::Expected;
+using explore::Surprise;
 using testing::AllOf;
 using testing::HasSubstr;
 using testing::Not;
@@ -28,7 +28,7 @@ public:
     void add_right(const std::string& name) { add(name); }
 
     void add_wrong(const std::string& name) {
-        scenarios::StoryResult& result = add(name);
+        explore::StoryResult& result = add(name);
         result.promises.front().violated = 2;
         result.surprises = {{Surprise::promise_broken, "no_run_lost", "", 7}};
         suite.stories.back().findings = {
@@ -56,7 +56,7 @@ public:
     Suite suite{.stories = {}, .totals = {.seconds = 2}, .command = "redeliver run --out found"};
 
 private:
-    scenarios::StoryResult& add(const std::string& name) {
+    explore::StoryResult& add(const std::string& name) {
         scenarios::Scenario& story = stories_.emplace_back();
         story.name = name;
         story.story = name + " breaks a worker.";
@@ -64,7 +64,7 @@ private:
                         .breaks = {"work_is_executed_once"},
                         .reaches = {"order_broken"},
                         .totals = {}};
-        scenarios::StoryResult& result = results_.emplace_back();
+        explore::StoryResult& result = results_.emplace_back();
         result.name = name;
         result.seeds = 200;
         result.promises = {
@@ -78,7 +78,7 @@ private:
     }
 
     std::deque<scenarios::Scenario> stories_;
-    std::deque<scenarios::StoryResult> results_;
+    std::deque<explore::StoryResult> results_;
 };
 
 std::size_t count(const std::string& text, std::string_view word) {
@@ -147,11 +147,11 @@ TEST(SuitePage, SaysWithWhichCommandPlantedBugsAreHunted) {
 TEST(SuitePage, ShowsThePlantedBugsThatWereNotFoundFirst) {
     Told told;
     told.add_right("one");
-    scenarios::PlantedBug bug;
+    explore::PlantedBug bug;
     bug.mistake = "A worker never acknowledges.";
     bug.name = "ack-never";
-    const scenarios::Hunter hunter{"random", {}, {}, nullptr};
-    scenarios::BugBench bench;
+    const explore::Hunter hunter{"random", {}, {}, nullptr};
+    explore::BugBench bench;
     bench.bugs = {{.bug = &bug, .huntings = {{&hunter, 1, 1, 12}}},
                   {.bug = &bug, .huntings = {{&hunter, 1, 0}}, .complaints = {"was not found"}}};
     told.suite.bugs = &bench;

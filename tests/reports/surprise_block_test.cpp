@@ -12,8 +12,8 @@
 namespace redeliver::reports {
 namespace surprise_block_test {
 
-using scenarios::Expected;
-using scenarios::Surprise;
+using explore::Expected;
+using explore::Surprise;
 using testing::HasSubstr;
 using testing::Not;
 
@@ -32,7 +32,7 @@ protected:
                            .first_violating_seed = 7}};
     }
 
-    std::string block(const scenarios::SurpriseReport& surprise, const Trial* shown) const {
+    std::string block(const explore::SurpriseReport& surprise, const Trial* shown) const {
         const Replays replays{.by_seed = "redeliver replay strict --seed 7",
                               .by_file = "redeliver replay out/strict/7/case.json"};
         return surprise_block(std::vector{surprise}, story, shown, replays, {});
@@ -40,8 +40,8 @@ protected:
 
     scenarios::Scenario scenario;
     scenarios::Plan plan;
-    scenarios::TrialResult trial_result;
-    scenarios::StoryResult story;
+    explore::TrialResult trial_result;
+    explore::StoryResult story;
     Trial trial{scenario, plan, 7, trial_result};
 };
 
@@ -59,7 +59,7 @@ TEST_F(SurpriseBlock, TellsABrokenPromiseInADozenLines) {
 }
 
 TEST_F(SurpriseBlock, TellsOfAllThatOneSeedShowsButExplainsTheFirst) {
-    const std::vector<scenarios::SurpriseReport> surprises = {
+    const std::vector<explore::SurpriseReport> surprises = {
         {Surprise::promise_broken, "work_is_executed_once", "", 7},
         {Surprise::total_differs, "executions", "expected 1, found 2", 7}};
     const std::string text = surprise_block(surprises, story, &trial, {}, {});
@@ -87,7 +87,7 @@ TEST_F(SurpriseBlock, HasASentenceForEverySurprise) {
          {Surprise::promise_broken, Surprise::promise_unbroken, Surprise::not_repaired,
           Surprise::total_differs, Surprise::promise_vacuous, Surprise::path_unreached,
           Surprise::trial_inconclusive, Surprise::too_few_behaviours, Surprise::overloaded}) {
-        const scenarios::SurpriseReport surprise{what, "a-name", "a detail", {}};
+        const explore::SurpriseReport surprise{what, "a-name", "a detail", {}};
         EXPECT_GE(std::ranges::count(block(surprise, nullptr), '\n'), 3);
         EXPECT_FALSE(brief(surprise, story).empty());
     }

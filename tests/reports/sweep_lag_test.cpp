@@ -16,12 +16,12 @@ using testing::HasSubstr;
 using testing::Not;
 
 /// A trial whose lag is 40 from the start, and `last` from `change` on.
-scenarios::Measurement trial_with_lag(sim::Duration change, std::uint64_t last) {
+explore::Measurement trial_with_lag(sim::Duration change, std::uint64_t last) {
     properties::LagMeter meter;
     meter.on_new_message(sim::at(0s));
     meter.set(sim::at(0s), 40);
     meter.set(sim::at(change), last);
-    scenarios::Measurement measured;
+    explore::Measurement measured;
     measured.seeds = 1;
     measured.strain.add(meter);
     return measured;
@@ -31,7 +31,7 @@ TEST(SweepLag, GoesOnWhereLagIsLeftAndIsUnknownWhereATrialWasCutShort) {
     scenarios::Scenario story;
     story.name = "busy";
     story.story = "Busy.";
-    const scenarios::Grid grid(story, {scenarios::parse_axis("story=<x>,b,c")});
+    const explore::Grid grid(story, {explore::parse_axis("story=<x>,b,c")});
     Swept swept{.grid = grid,
                 .seeds = {},
                 .table = {trial_with_lag(59s, 0), trial_with_lag(14s, 5), trial_with_lag(14s, 5)},

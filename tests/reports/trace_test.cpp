@@ -36,11 +36,11 @@ struct Traced {
 };
 
 Traced traced(const std::string& story, std::uint64_t seed = 1, const TraceWindow& window = {}) {
-    scenarios::TrialRunner runner;
+    explore::TrialRunner runner;
     const Scenario scenario = *scenarios::find_story(story);
     const scenarios::Plan plan = plan_of(runner, scenario, seed);
-    const scenarios::TrialResult result =
-        runner.run(scenario, plan, seed, scenarios::Level::everything);
+    const explore::TrialResult result =
+        runner.run(scenario, plan, seed, explore::Level::everything);
     return {scenario, plan, seed,
             trace_of({scenario, plan, seed, result}, runner.states_of(scenario, plan, seed), {},
                      window)};
@@ -130,7 +130,7 @@ std::string text_of(const std::vector<StateTable>& tables) {
 
 /// Compares a trace with `replay --at` at every so manieth of its steps, and where clocks change.
 void expect_tables_of(const Traced& it, std::size_t stride) {
-    scenarios::TrialRunner runner;
+    explore::TrialRunner runner;
     Tables before;
     Tables after;
     std::int64_t before_ms = 0;

@@ -45,7 +45,7 @@ protected:
                            .what = sim::Crash{.restart_after = 60s}};
     scenarios::Scenario scenario;
     scenarios::Plan plan;
-    scenarios::TrialResult result;
+    explore::TrialResult result;
     Trial trial{scenario, plan, 7, result};
 };
 

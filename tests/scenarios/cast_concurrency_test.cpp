@@ -12,6 +12,7 @@
 namespace redeliver::scenarios {
 namespace cast_concurrency_test {
 
+using namespace explore;
 using model::Operation;
 using sim::Point;
 using testing::HasSubstr;

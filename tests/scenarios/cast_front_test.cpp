@@ -10,6 +10,7 @@
 namespace redeliver::scenarios {
 namespace cast_front_test {
 
+using namespace explore;
 using model::Operation;
 using sim::Point;
 using worlds::Trial;

@@ -8,6 +8,7 @@
 namespace redeliver::scenarios {
 namespace cast_housekeeping_test {
 
+using namespace explore;
 using model::Operation;
 using sim::Point;
 using worlds::Trial;

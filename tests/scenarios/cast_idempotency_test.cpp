@@ -13,6 +13,7 @@
 namespace redeliver::scenarios {
 namespace cast_idempotency_test {
 
+using namespace explore;
 using model::Operation;
 using sim::Point;
 using By = model::KeptOut::By;

@@ -8,6 +8,7 @@
 namespace redeliver::scenarios {
 namespace cast_outbox_test {
 
+using namespace explore;
 using model::Operation;
 using sim::Point;
 using worlds::Trial;

@@ -10,6 +10,7 @@
 namespace redeliver::scenarios {
 namespace cast_poison_test {
 
+using namespace explore;
 using model::Content;
 using model::Operation;
 using sim::Point;

@@ -9,6 +9,7 @@
 namespace redeliver::scenarios {
 namespace cast_pool_test {
 
+using namespace explore;
 using model::Operation;
 using sim::Point;
 using worlds::Trial;

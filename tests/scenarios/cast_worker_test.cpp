@@ -8,6 +8,7 @@
 namespace redeliver::scenarios {
 namespace cast_worker_test {
 
+using namespace explore;
 using model::Operation;
 using sim::Point;
 using testing::ElementsAre;

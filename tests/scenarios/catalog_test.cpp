@@ -17,6 +17,7 @@
 namespace redeliver::scenarios {
 namespace catalog_test {
 
+using namespace explore;
 using json::Value;
 using testing::Contains;
 using testing::IsEmpty;
@@ -115,7 +116,7 @@ TEST(Catalogue, FiresItsPinnedFaults) {
     TrialRunner runner;
     for (const Scenario& story : all_stories()) {
         if (story.faults.pinned.empty()) continue;
-        const Plan plan = plan_of(runner, story, 1);
+        const Plan plan = explore::plan_of(runner, story, 1);
         const TrialResult result = runner.run(story, plan, 1, Level::fingerprint);
         EXPECT_LT(result.inert_faults.size(), story.faults.pinned.size()) << story.name;
     }
@@ -125,7 +126,7 @@ TEST(Catalogue, FiresItsPinnedFaults) {
 TEST(Catalogue, ComesOutAsExpected) {
     for (const Scenario& story : all_stories()) {
         if (story.name == "standard" || story.name == "long") continue;
-        const StoryResult result = run_story(story, {.seeds = std::min(story.seeds, 20u)});
+        const StoryResult result = explore::run_story(story, {.seeds = std::min(story.seeds, 20u)});
         for (const SurpriseReport& surprise : result.surprises)
             ADD_FAILURE() << story.name << ": " << surprise.name << " (" << surprise.detail << ")";
     }

@@ -20,6 +20,7 @@
 namespace redeliver::scenarios {
 namespace fault_kinds_test {
 
+using namespace explore;
 using testing::Contains;
 
 /// In the order of sim::What.
@@ -97,7 +98,7 @@ TEST_P(StoryOfAFault, IsStruckByItToSomeEffect) {
 
     std::size_t effective = 0;
     for (std::uint64_t seed = 1; seed <= seeds && effective == 0; ++seed) {
-        const Plan plan = plan_of(runner, *story, seed);
+        const Plan plan = explore::plan_of(runner, *story, seed);
         const TrialResult result = runner.run(*story, plan, seed, Level::fingerprint);
         for (const std::uint32_t fault : result.effective_faults)
             if (is_of(GetParam().kind, plan.faults[fault])) ++effective;
@@ -117,7 +118,7 @@ TEST(FaultKinds, AreDrawnAsWhatTheyAre) {
         Scenario story = *find_story(is_of_chat                   ? "everything-at-once"
                                      : info.whom == Whom::service ? info.story
                                                                   : "orders-under-all-faults");
-        const AddressBook book = survey(runner, story);
+        const AddressBook book = explore::survey(runner, story);
         story.faults.random = {{info.kind, {1, 1}}};
         for (std::uint64_t seed = 1; seed <= 20; ++seed)
             for (const sim::Fault& fault : draw_plan(story, book, seed).plan.faults)
@@ -128,7 +129,7 @@ TEST(FaultKinds, AreDrawnAsWhatTheyAre) {
 TEST(FaultKinds, AreAllDrawnByTheBaseWorkloadWhereverTheyCanStrike) {
     const Scenario story = *find_story("everything-at-once");
     TrialRunner runner;
-    const auto drawable = drawable_phases(story, survey(runner, story));
+    const auto drawable = drawable_phases(story, explore::survey(runner, story));
     for (const auto& [kind, intensity] : story.faults.random)
         for (const Phase phase : info_of(kind).phases)
             EXPECT_THAT(drawable, Contains(std::pair{kind, phase}))

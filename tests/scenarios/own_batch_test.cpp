@@ -61,10 +61,10 @@ Ran run(const Scripted::Script& script, DatabaseOptions options = {}) {
     const OwnKind kind("scripted", [&] { return std::make_unique<Scripted>(watched, options); });
     const scenarios::Scenario story = kind.story().value();
     const scenarios::Plan plan{.messages = {scenarios::Message{}}, .faults = {}};
-    scenarios::TrialRunner runner;
-    const auto result = runner.run(story, plan, 1, scenarios::Level::everything);
+    explore::TrialRunner runner;
+    const auto result = runner.run(story, plan, 1, explore::Level::everything);
     EXPECT_TRUE(has_run);
-    EXPECT_EQ(runner.run(story, plan, 1, scenarios::Level::fingerprint).fingerprint,
+    EXPECT_EQ(runner.run(story, plan, 1, explore::Level::fingerprint).fingerprint,
               result.fingerprint);
     Ran ran{.thrown = verdict_of(result, "nobody_throws").evidence,
             .duplicate = verdict_of(result, "marked_at_most_once").evidence,

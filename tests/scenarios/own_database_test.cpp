@@ -18,8 +18,8 @@ namespace redeliver::own {
 namespace own_database_test {
 
 using namespace std::chrono_literals;
+using explore::Level;
 using properties::Holds;
-using scenarios::Level;
 using scenarios::Scenario;
 using testing::HasSubstr;
 
@@ -173,13 +173,13 @@ bool books_again(std::string_view operation, sim::Point point) {
 }
 
 TEST(OwnDatabase, BooksAgainUnderExactlyTheCrashesThatItHasTo) {
-    scenarios::TrialRunner runner;
+    explore::TrialRunner runner;
     for (const std::string key : {"absent", "present"}) {
-        const scenarios::BaseTrial base(calm_ledger(key), 1);
-        const std::vector<scenarios::Site> sites = scenarios::sites_of(base.recording());
+        const explore::BaseTrial base(calm_ledger(key), 1);
+        const std::vector<explore::Site> sites = explore::sites_of(base.recording());
         std::size_t broken = 0;
         for (const auto& single : singles_at(sites, {scenarios::FaultVariant::crash})) {
-            const scenarios::Site& site = sites[single.site];
+            const explore::Site& site = sites[single.site];
             const scenarios::Plan plan{.messages = base.messages(),
                                        .faults = {base.fault(site, single)}};
             const auto result = runner.run(base.scenario(), plan, 1, Level::ledger);
@@ -196,10 +196,10 @@ TEST(OwnDatabase, BooksAgainUnderExactlyTheCrashesThatItHasTo) {
 
 TEST(OwnDatabase, ShowsItsRowsAndWhatAFailoverTakesBack) {
     Scenario scenario = calm_ledger();
-    scenarios::TrialRunner runner;
+    explore::TrialRunner runner;
     const auto calm = runner.run(scenario, plan_of(runner, scenario, 1), 1, Level::everything);
     EXPECT_EQ(verdict_of(calm, "bookings_exactly_once").holds, Holds::holds);
-    const auto has_row = [](const scenarios::TrialResult& of, std::string_view what) {
+    const auto has_row = [](const explore::TrialResult& of, std::string_view what) {
         const auto& names = of.recording->names;
         return std::ranges::find(names, what) != names.end();
     };

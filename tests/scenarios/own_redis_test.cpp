@@ -37,8 +37,8 @@ std::vector<std::string> run(const Calls& calls, Redis::Commands commands = Redi
     const OwnKind kind("caller", [&] { return std::make_unique<Caller>(calls, commands); });
     const scenarios::Scenario story = kind.story().value();
     const scenarios::Plan plan{.messages = {scenarios::Message{}}, .faults = {}};
-    scenarios::TrialRunner runner;
-    const auto result = runner.run(story, plan, 1, scenarios::Level::everything);
+    explore::TrialRunner runner;
+    const auto result = runner.run(story, plan, 1, explore::Level::everything);
     std::vector<std::string> lines;
     for (const sim::Step& step : result.recording->steps) {
         const model::Line line = model::StepContext{*result.recording, step}.line();

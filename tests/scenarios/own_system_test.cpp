@@ -18,8 +18,8 @@ namespace redeliver::own {
 namespace own_system_test {
 
 using namespace std::chrono_literals;
+using explore::Level;
 using properties::Holds;
-using scenarios::Level;
 using scenarios::Scenario;
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -157,13 +157,13 @@ bool charges_again(scenarios::FaultVariant crash, std::string_view operation, si
 
 TEST(OwnSystem, BreaksUnderExactlyTheCrashesThatItHasTo) {
     using scenarios::FaultVariant;
-    const scenarios::BaseTrial base(calm_shop(), 1);
-    const std::vector<scenarios::Site> sites = scenarios::sites_of(base.recording());
-    scenarios::TrialRunner runner;
+    const explore::BaseTrial base(calm_shop(), 1);
+    const std::vector<explore::Site> sites = explore::sites_of(base.recording());
+    explore::TrialRunner runner;
     std::size_t broken = 0;
     for (const auto& single :
          singles_at(sites, {FaultVariant::crash, FaultVariant::crash_server})) {
-        const scenarios::Site& site = sites[single.site];
+        const explore::Site& site = sites[single.site];
         const scenarios::Plan plan{.messages = base.messages(),
                                    .faults = {base.fault(site, single)}};
         const auto result = runner.run(base.scenario(), plan, 1, Level::ledger);
@@ -184,7 +184,7 @@ TEST(OwnSystem, KeepsKeysOfAnyText) {
     const OwnKind kind("keys", [] { return std::make_unique<Shop>(keys); });
     Scenario scenario = kind.story().value();
     scenario.faults.random.clear();
-    scenarios::TrialRunner runner;
+    explore::TrialRunner runner;
     const auto result = runner.run(scenario, plan_of(runner, scenario, 1), 1, Level::everything);
     EXPECT_EQ(verdict_of(result, "charged_at_most_once").holds, Holds::holds);
     EXPECT_EQ(verdict_of(result, "charged_at_least_once").holds, Holds::holds);
@@ -193,9 +193,9 @@ TEST(OwnSystem, KeepsKeysOfAnyText) {
 /// Whatever the system calls its stream and group.
 TEST(OwnSystem, IsMeddledWithWhereItHasSomethingOfTheKind) {
     using scenarios::FaultVariant;
-    const scenarios::BaseTrial base(calm_shop(), 1);
-    const std::vector<scenarios::Site> sites = scenarios::sites_of(base.recording());
-    scenarios::TrialRunner runner;
+    const explore::BaseTrial base(calm_shop(), 1);
+    const std::vector<explore::Site> sites = explore::sites_of(base.recording());
+    explore::TrialRunner runner;
     const std::set<FaultVariant> meddling = {
         *scenarios::find_variant("trim_stream"), *scenarios::find_variant("delete_consumer"),
         *scenarios::find_variant("destroy_group"), *scenarios::find_variant("group_to_start"),
@@ -241,7 +241,7 @@ TEST(OwnSystem, TellsWhoThrew) {
     const OwnKind kind("clumsy", [] { return std::make_unique<Clumsy>(); });
     Scenario scenario = kind.story().value();
     scenario.faults.random.clear();
-    scenarios::TrialRunner runner;
+    explore::TrialRunner runner;
     const auto result = runner.run(scenario, plan_of(runner, scenario, 1), 1, Level::ledger);
     EXPECT_EQ(verdict_of(result, "nobody_throws").evidence, "clumsy threw: no config");
 }
@@ -282,7 +282,7 @@ TEST(OwnSystem, CountsAMessageAsLostIfItLacksAnyEffect) {
     const OwnKind kind("shop", [] { return std::make_unique<NeverShips>(); });
     const Scenario scenario = kind.story().value();
     const scenarios::Plan plan{.messages = kind.messages(scenario, 1), .faults = {}};
-    EXPECT_EQ(scenarios::TrialRunner().run(scenario, plan, 1, Level::ledger).outcomes.lost, 1U);
+    EXPECT_EQ(explore::TrialRunner().run(scenario, plan, 1, Level::ledger).outcomes.lost, 1U);
 }
 
 // In a child process, because no system can be removed again.
@@ -300,7 +300,7 @@ TEST(OwnSystem, IsNotTakenForTheBuiltInOneOfItsName) {
 TEST(OwnSystem, CountsWhatIsDoneTwiceAndAddsUpWholeTrialsOnly) {
     const OwnKind kind("doubled", [] { return std::make_unique<Doubled>(); });
     const Scenario scenario = kind.story().value();
-    scenarios::TrialRunner runner;
+    explore::TrialRunner runner;
     scenarios::Plan plan{.messages = kind.messages(scenario, 1), .faults = {}};
     const auto whole = runner.run(scenario, plan, 1, Level::ledger);
     EXPECT_EQ(whole.outcomes.answered_twice, 2u);

@@ -14,6 +14,7 @@
 namespace redeliver::scenarios {
 namespace plan_test {
 
+using namespace explore;
 using model::Content;
 using testing::IsEmpty;
 using testing::SizeIs;
@@ -91,7 +92,7 @@ TEST(PlanExpansion, PutsThePinnedFaultsFirst) {
     scenario.faults.pinned = {
         worlds::crash_at(model::Operation::xack, "run-1", sim::Point::before_send)};
     TrialRunner runner;
-    const Plan plan = plan_of(runner, scenario, 3);
+    const Plan plan = explore::plan_of(runner, scenario, 3);
     ASSERT_FALSE(plan.faults.empty());
     EXPECT_EQ(plan.faults.front(), scenario.faults.pinned.front());
 }

@@ -150,7 +150,7 @@ Scenario sound_system() {
 
 Plan faulty_plan(const Scenario& scenario, std::uint64_t seed, std::size_t least,
                  std::size_t most) {
-    const AddressBook book = TrialRunner().address_book(scenario, seed);
+    const AddressBook book = explore::TrialRunner().address_book(scenario, seed);
     Plan plan{.messages = draw_messages(scenario, seed), .faults = {}};
     const std::size_t count = least + below(most - least + 1);
     while (plan.faults.size() < count)
@@ -161,7 +161,8 @@ Plan faulty_plan(const Scenario& scenario, std::uint64_t seed, std::size_t least
 
 properties::Verdict judge(std::string_view promise, const Scenario& scenario, const Plan& plan,
                           std::uint64_t seed) {
-    const TrialResult result = TrialRunner().run(scenario, plan, seed, Level::ledger);
+    const explore::TrialResult result =
+        explore::TrialRunner().run(scenario, plan, seed, explore::Level::ledger);
     return std::ranges::find(result.verdicts, promise, &PromiseVerdict::name)->verdict;
 }
 
@@ -172,9 +173,10 @@ void require(std::string_view promise, const Scenario& scenario, const Plan& pla
     // RapidCheck fails a property if it has to discard nearly all its cases.
     RC_PRE(verdict.holds != properties::Holds::vacuous);
     if (verdict.holds == properties::Holds::holds) return;
-    const TrialResult result = TrialRunner().run(scenario, plan, seed, Level::everything);
+    const explore::TrialResult result =
+        explore::TrialRunner().run(scenario, plan, seed, explore::Level::everything);
     const std::string file = case_file(promise);
-    std::ofstream(file) << write_case(make_case(scenario, plan, seed, result));
+    std::ofstream(file) << write_case(explore::make_case(scenario, plan, seed, result));
     const std::string subject = result.recording->text(verdict.subject);
     RC_FAIL(std::string{promise} + " broke with seed " + std::to_string(seed) + ": " + subject +
             " " + verdict.evidence + "\nreplay it with: redeliver replay " + file);

@@ -16,6 +16,7 @@
 namespace redeliver::scenarios {
 namespace promise_test {
 
+using namespace explore;
 using namespace promises;
 
 std::uint64_t any_seed() { return *rc::gen::inRange<std::uint64_t>(1, 1'000'000); }
@@ -137,7 +138,7 @@ TEST(Promises, FindAMistakeAndLeaveACaseThatReplaysIt) {
     const TrialResult replayed =
         TrialRunner().run(read.scenario, read.plan, read.seed, Level::everything);
 
-    EXPECT_FALSE(compare(read, replayed));
+    EXPECT_FALSE(explore::compare(read, replayed));
     EXPECT_EQ(judge("no_run_lost", read.scenario, read.plan, read.seed).holds,
               properties::Holds::violated);
     std::remove(case_file("no_run_lost").c_str());

@@ -9,6 +9,7 @@
 namespace redeliver::scenarios {
 namespace services_loss_test {
 
+using namespace explore;
 using model::BrokerForgot;
 using model::Operation;
 using sim::CrashOf;

@@ -13,7 +13,7 @@
 
 /// The moves that docs/explanation/search.md states, written anew to judge the shrinker: nothing
 /// here uses it.
-namespace redeliver::scenarios::shrunk {
+namespace redeliver::explore::shrunk {
 
 /// A case that is simpler by one move, and which one that was.
 struct Simpler {
@@ -212,4 +212,4 @@ private:
 
 inline std::vector<Simpler> single_changes(const Case& from) { return SingleChanges(from).take(); }
 
-}  // namespace redeliver::scenarios::shrunk
+}  // namespace redeliver::explore::shrunk

@@ -23,7 +23,7 @@ struct Observations {
     std::set<Duration> thresholds;
     /// How long after the first message every call has been made at least once for some message.
     Duration work_delay{};
-    /// See SystemKind::shared_operations.
+    /// See DesignOutline::shared_operations.
     std::set<std::string> shared_operations;
     /// For each table, service or note, the indexes of the handlers that have added to it.
     std::map<std::string, std::set<std::size_t>> makers;

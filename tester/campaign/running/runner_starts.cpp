@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "tester/campaign/running/process_runner.h"
+#include "tester/verdict/checks.h"
 #include "tester/world/process/not_testable.h"
 
 namespace redeliver::tester {

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
-#include "scenarios/json/printable.h"
+#include "scenarios/json/json_line.h"
+#include "scenarios/json/member_reader.h"
 #include "tester/campaign/stored/evidence_file.h"
 #include "tester/campaign/stored/evidence_migration.h"
 #include "tester/campaign/stored/members.h"
@@ -21,63 +21,53 @@
 namespace redeliver::tester {
 namespace {
 
-class EvidenceDecoder {
+class EvidenceDecoder : public scenarios::json::MemberReader<EvidenceDecoder, evidence_format::Of> {
 public:
-    using Json = nlohmann::json;
+    EvidenceDecoder(const std::string& file, std::string_view lines)
+        : MemberReader(file, ". The evidence is damaged: run redeliver test again"),
+          file_(file),
+          rest_(lines) {}
 
-    EvidenceDecoder(const std::string& file, std::string_view lines) : place_{file}, rest_(lines) {}
-
-    void expect(bool holds, std::string_view wanted) const {
-        if (holds) return;
-        throw scenarios::BadInput(
-            place_, fmt::format("the evidence is damaged, expected {}{}: run redeliver test again",
-                                wanted, key_.empty() ? "" : fmt::format(" in '{}'", key_)));
+    void require(bool holds, std::string_view wanted) const {
+        if (!holds)
+            refuse(fmt::format("the evidence is damaged, expected {}: run redeliver test again",
+                               wanted));
     }
 
-    void read_line(auto& item) {
+    template <class Type>
+    void read_line(Type& item) {
         const std::string_view line = rest_.substr(0, rest_.find('\n'));
         rest_.remove_prefix(std::min(line.size() + 1, rest_.size()));
-        ++place_.line;
-        expect(line.size() <= most_trial_bytes,
-               fmt::format("a line of at most {} MiB", most_trial_bytes >> 20U));
-        const Json value = Json::parse(line, nullptr, false);
-        expect(value.is_object(), "a line with a JSON object");
-        if (place_.line == 1) check_version(value);
-        read(value, item);
+        next_line();
+        require(line.size() <= most_trial_bytes,
+                fmt::format("a line of at most {} MiB", most_trial_bytes >> 20U));
+        const Value object = scenarios::json::parse_line(line).value_or(Value());
+        require(object.kind == Value::Kind::object, "a line with a JSON object");
+        if constexpr (std::is_same_v<Type, evidence_format::Header>) check_version(object);
+        read_from(object, item);
     }
 
     bool is_at_end() const { return rest_.find_first_not_of(" \r\n") == std::string_view::npos; }
     std::vector<std::shared_ptr<const void>> take_storage() { return std::move(storage_); }
 
-    template <class Type>
-    void operator()(const char* key, Type& member) {
-        const std::string_view outer = std::exchange(key_, key);
-        if (const Json* const value = find(key))
-            read(*value, member);
-        else if constexpr (std::is_arithmetic_v<Type>)
-            member = {};
-        key_ = outer;
-    }
-    void data(const char* key, auto& member) { (*this)(key, member); }
-    void page(const char* key, auto& member) { (*this)(key, member); }
+    void data(std::string_view key, auto& member) { (*this)(key, member); }
+    void page(std::string_view key, auto& member) { (*this)(key, member); }
 
 private:
-    const Json* find(const char* key) const {
-        const auto found = object_->find(key);
-        return found == object_->end() ? nullptr : &*found;
-    }
+    using Value = scenarios::json::Value;
+    friend MemberReader;
+    using MemberReader::read;
 
-    void check_version(const Json& header) {
+    void check_version(const Value& header) {
         std::uint32_t version = 0;
-        object_ = &header;
+        enter(header);
         (*this)("evidence", version);
-        expect(version > 0, "the key 'evidence' with a version");
+        leave();
+        require(version > 0, "the key 'evidence' with a version");
         if (version > evidence_version)
-            throw scenarios::BadInput(
-                place_,
-                fmt::format(
-                    "found version {}, but this program reads up to version {}: upgrade redeliver",
-                    version, evidence_version));
+            refuse(fmt::format(
+                "found version {}, but this program reads up to version {}: upgrade redeliver",
+                version, evidence_version));
     }
 
     static std::string decoded(const std::string& text) {
@@ -85,143 +75,76 @@ private:
         return text.starts_with(hex_mark) ? hex_decoded(text.substr(hex_mark.size())) : text;
     }
 
-    const std::string& text_in(const Json& value) const {
-        expect(value.is_string(), "a text");
-        return value.get_ref<const std::string&>();
-    }
-
-    void read(const Json& value, std::string& text) { text = decoded(text_in(value)); }
-
     /// The name or the sentence of a fault.
-    void read(const Json& value, std::string_view& text) {
-        const auto own = std::make_shared<const std::string>(text_in(value));
+    void read(std::string_view& view) {
+        const auto own = std::make_shared<const std::string>(text());
         storage_.push_back(own);
-        text = *own;
+        view = *own;
     }
 
-    void read_plain(const Json& value, bool& flag) const {
-        expect(value.is_boolean(), "true or false");
-        flag = value.get<bool>();
-    }
-
-    void read_plain(const Json& value, double& number) const {
-        expect(value.is_number(), "a number");
-        number = value.get<double>();
-    }
-
-    void read(const Json& value, Fault& fault) {
-        const auto found = std::ranges::find(every_fault(), text_in(value), &Fault::name);
-        expect(found != every_fault().end(), "a kind of fault");
+    void read(Fault& fault) {
+        const auto found = std::ranges::find(every_fault(), text(), &Fault::name);
+        if (found == every_fault().end()) refuse_value("a kind of fault");
         fault = *found;
     }
 
-    void read(const Json& value, TimeOfDay& time) {
+    void read(TimeOfDay& time) {
         std::chrono::nanoseconds since_1970{0};
-        read(value, since_1970);
+        read(since_1970);
         time = TimeOfDay(std::chrono::duration_cast<TimeOfDay::duration>(since_1970));
     }
 
     /// A review injects no fault, and its plan asks only whether the action is there.
-    static void read(const Json& /*value*/, evidence_format::FaultAction& action) {
+    static void read(evidence_format::FaultAction& action) {
         action = [](model::FaultControls&) {};
     }
 
-    void read_plain(const Json& value, Setup& setup) const {
-        // Printing a value recurses.
-        for (const Json& option : value)
-            for (const Json& each : option) expect(each.is_primitive(), "plain options");
-        setup = read_case(value.dump(), place_.file).setup;
-    }
+    void read(Setup& setup) { setup = read_case(print(value()), file_).setup; }
 
-    void read(const Json& value, const WorkerFault*& row) {
+    void read(const WorkerFault*& row) {
         std::shared_ptr<const WorkerFault> shared;
-        read(value, shared);
-        if (value.is_array()) storage_.push_back(shared);
+        read(shared);
+        if (is_pair()) storage_.push_back(shared);
         row = shared.get();
     }
 
+    void read(std::shared_ptr<const TrialWrites>& writes) {
+        auto item = std::make_shared<TrialWrites>();
+        read(*item);
+        writes = std::move(item);
+    }
+
     template <class Type>
-    std::shared_ptr<const Type> read_new(const Json& value) {
+    std::shared_ptr<const Type> read_new(const Value& source) {
         if constexpr (std::is_same_v<Type, WorkerLog>) {
             std::pair<std::string, std::string> stored;
-            read(value, stored);
+            read_from(source, stored);
             const auto log = std::make_shared<WorkerLog>(stored.first);
             log->append(stored.second);
             return log;
         } else {
             auto item = std::make_shared<Type>();
-            read(value, *item);
+            read_from(source, *item);
             return item;
         }
     }
 
-    void read(const Json& value, std::shared_ptr<const TrialWrites>& writes) {
-        writes = read_new<TrialWrites>(value);
-    }
-
     template <class Type>
-    void read(const Json& value, std::shared_ptr<const Type>& item) {
-        const bool is_new = value.is_array() && value.size() == 2;
+    void read(std::shared_ptr<const Type>& item) {
         std::size_t number = 0;
-        read(is_new ? value[0] : value, number);
-        if (is_new) shared_[number] = read_new<Type>(value[1]);
+        if (is_pair()) {
+            read_from(value().children[0], number);
+            shared_[number] = read_new<Type>(value().children[1]);
+        } else {
+            read(number);
+        }
         const auto* const known = std::any_cast<std::shared_ptr<const Type>>(&shared_[number]);
-        if (known == nullptr) return expect(false, "the number of an earlier value");
+        if (known == nullptr) refuse_value("the number of an earlier value");
         item = *known;
     }
 
-    template <class Item>
-    void read_list(const Json& value, auto& list) {
-        expect(value.is_array(), "a list");
-        for (const Json& child : value) {
-            Item item{};
-            read(child, item);
-            list.insert(list.end(), std::move(item));
-        }
-    }
-
-    template <class Type>
-    void read(const Json& value, Type& item) {
-        using namespace evidence_format;
-        if constexpr (requires { read_plain(value, item); }) {
-            read_plain(value, item);
-        } else if constexpr (std::is_integral_v<Type>) {
-            expect(value.is_number_integer(), "a whole number");
-            item = value.get<Type>();
-        } else if constexpr (std::is_enum_v<Type>) {
-            const auto word = std::find(words<Type>.begin(), words<Type>.end(), text_in(value));
-            expect(word != words<Type>.end(), "a word that this version knows");
-            item = static_cast<Type>(word - words<Type>.begin());
-        } else if constexpr (evidence_format::Duration<Type>) {
-            typename Type::rep count = 0;
-            read(value, count);
-            item = Type(count);
-        } else if constexpr (Optional<Type>) {
-            read(value, item.emplace(typename Type::value_type()));
-        } else if constexpr (requires { item.second; }) {
-            expect(value.is_array() && value.size() == 2, "a pair");
-            read(value[0], item.first);
-            read(value[1], item.second);
-        } else if constexpr (Object<Type>) {
-            expect(value.is_object(), "an object");
-            for (const auto& [name, member] : value.get_ref<const Json::object_t&>())
-                read(member, item[decoded(name)]);
-        } else if constexpr (Map<Type>) {
-            read_list<std::pair<typename Type::key_type, typename Type::mapped_type>>(value, item);
-        } else if constexpr (std::ranges::range<Type>) {
-            read_list<typename Type::value_type>(value, item);
-        } else {
-            expect(value.is_object(), "an object");
-            const Json* const outer = std::exchange(object_, &value);
-            members(Of<Type>(), *this, item);
-            object_ = outer;
-        }
-    }
-
-    scenarios::Place place_;
+    std::string file_;
     std::string_view rest_;
-    const Json* object_ = nullptr;
-    std::string_view key_;
     std::map<std::size_t, std::any> shared_;
     std::vector<std::shared_ptr<const void>> storage_;
 };
@@ -229,26 +152,26 @@ private:
 /// What the verdict and the reports rely on.
 void check_trial(const Observation& trial, const Setup& setup, const EvidenceDecoder& in) {
     const Record& record = trial.record;
-    in.expect(record.application.has_value() == setup.is_application(),
-              setup.is_application() ? "the record of an application" : "the record of workers");
+    in.require(record.application.has_value() == setup.is_application(),
+               setup.is_application() ? "the record of an application" : "the record of workers");
     if (const std::optional<ApplicationResult>& result = record.application) {
-        in.expect(result->writes || !setup.compares_data() || trial.is_undecided() ||
-                      !result->request_failure.empty(),
-                  "the trial's writes");
-        in.expect(result->calls.empty() || !result->calls.front().is_rival(), "a first call");
+        in.require(result->writes || !setup.compares_data() || trial.is_undecided() ||
+                       !result->request_failure.empty(),
+                   "the trial's writes");
+        in.require(result->calls.empty() || !result->calls.front().is_rival(), "a first call");
     }
     for (const Write& write : trial.writes().writes)
-        in.expect(write.after || (write.before && write.kind != Write::Kind::call),
-                  "a row in each write");
+        in.require(write.after || (write.before && write.kind != Write::Kind::call),
+                   "a row in each write");
     for (const Assumption& each : record.assumptions)
-        in.expect(claim_in(each.claim) != nullptr, "a question that this version knows");
+        in.require(claim_in(each.claim) != nullptr, "a question that this version knows");
     for (const std::size_t position : record.fault_positions)
-        in.expect(position > 0 && position <= record.steps.size(), "faults at the trial's steps");
+        in.require(position > 0 && position <= record.steps.size(), "faults at the trial's steps");
     const auto has_log = [](const auto& worker) { return worker.log != nullptr; };
-    in.expect(std::ranges::all_of(record.ended, has_log) &&
-                  std::ranges::all_of(record.deaf, has_log) &&
-                  std::ranges::all_of(trial.alive, has_log),
-              "a log for each process");
+    in.require(std::ranges::all_of(record.ended, has_log) &&
+                   std::ranges::all_of(record.deaf, has_log) &&
+                   std::ranges::all_of(trial.alive, has_log),
+               "a log for each process");
 }
 
 }  // namespace
@@ -260,27 +183,27 @@ StoredRun read_evidence(std::string_view lines, const std::string& file) {
     StoredRun& run = header.run;
     migrate(run, header.version);
     const Shard shard = run.shard.value_or(Shard());
-    in.expect(shard.index > 0 && shard.index <= shard.count, "a shard that exists");
-    in.expect(!run.campaign.empty() && std::ranges::min(run.campaign) > 0 &&
-                  std::ranges::max(run.campaign) <= header.trials,
-              "a campaign of trials that are in the file");
+    in.require(shard.index > 0 && shard.index <= shard.count, "a shard that exists");
+    in.require(!run.campaign.empty() && std::ranges::min(run.campaign) > 0 &&
+                   std::ranges::max(run.campaign) <= header.trials,
+               "a campaign of trials that are in the file");
     Evidence evidence;
     evidence.facts = std::move(header.facts);
     for (TrialId id = 1; id <= header.trials; ++id) {
         Observation trial;
         in.read_line(trial);
-        in.expect(trial.id == id && trial.parent < id, fmt::format("trial {}", id));
+        in.require(trial.id == id && trial.parent < id, fmt::format("trial {}", id));
         check_trial(trial, run.setup, in);
         migrate(trial.record, header.version);
         evidence.add(std::move(trial));
     }
-    in.expect(in.is_at_end(), "no line after this one");
+    in.require(in.is_at_end(), "no line after this one");
     // Without a reference nothing would differ.
     const auto baselines =
         std::ranges::count_if(evidence.with(Purpose::baseline), [](const Observation* each) {
             return each->plan.serial_order.empty() && !each->is_undecided();
         });
-    in.expect(!run.setup.compares_data() || baselines == baseline_count, "three baselines");
+    in.require(!run.setup.compares_data() || baselines == baseline_count, "three baselines");
     run.evidence = std::make_shared<const Evidence>(std::move(evidence));
     run.storage = in.take_storage();
     return std::move(run);

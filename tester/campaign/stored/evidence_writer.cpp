@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "scenarios/json/member_writer.h"
 #include "scenarios/json/printable.h"
 #include "tester/campaign/stored/evidence_file.h"
 #include "tester/campaign/stored/members.h"
@@ -15,7 +16,7 @@
 namespace redeliver::tester {
 namespace {
 
-class EvidenceEncoder {
+class EvidenceEncoder : public scenarios::json::MemberWriter<EvidenceEncoder, evidence_format::Of> {
 public:
     enum class Pass : std::uint8_t { learn, write };
 
@@ -35,13 +36,6 @@ public:
         return std::move(out_);
     }
 
-    template <class Type>
-    void operator()(std::string_view key, const Type& member) {
-        if (is_empty(member)) return;
-        out_.append("\"").append(key).append("\":");
-        write(member);
-        out_ += ',';
-    }
     void data(std::string_view key, const auto& member) {
         is_data_ = true;
         (*this)(key, member);
@@ -52,6 +46,9 @@ public:
     }
 
 private:
+    friend MemberWriter;
+    using MemberWriter::write;
+
     void add_line(const auto& item) {
         const std::size_t start = out_.size();
         write(item);
@@ -60,23 +57,6 @@ private:
             throw std::length_error(fmt::format("it has more than {} MiB, or {} MiB in one trial",
                                                 most_evidence_bytes >> 20U,
                                                 most_trial_bytes >> 20U));
-    }
-
-    template <class Type>
-    static bool is_empty(const Type& item) {
-        if constexpr (std::ranges::range<Type>)
-            return item.empty();
-        else if constexpr (requires { !item; })
-            return !static_cast<bool>(item);
-        else if constexpr (requires { item.count(); })
-            return item.count() == 0;
-        else
-            return false;
-    }
-
-    void close(char bracket) {
-        if (out_.back() == ',') out_.pop_back();
-        out_ += bracket;
     }
 
     void write_text(std::string_view text) {
@@ -111,7 +91,6 @@ private:
     void write(const std::string& text) {
         is_data_ ? write_text(hidden(cell_name_, text)) : write_name(text);
     }
-    void write(std::string_view text) { write_text(text); }
     void write(Fault fault) { write_text(fault.name); }
     void write(TimeOfDay time) { write(std::chrono::nanoseconds(time.time_since_epoch())); }
     /// Plans ask only whether a fault has it.
@@ -137,56 +116,17 @@ private:
         write_pair(entry->second, *item);
     }
 
-    void write_pair(const auto& first, const auto& second) {
-        out_ += '[';
-        write(first);
-        out_ += ',';
-        write(second);
-        out_ += ']';
-    }
-
-    template <class Type>
-    void write(const Type& item) {
-        using namespace evidence_format;
-        if constexpr (std::is_arithmetic_v<Type>) {
-            out_ += fmt::to_string(item);
-        } else if constexpr (std::is_enum_v<Type>) {
-            write_text(words<Type>.at(static_cast<std::size_t>(item)));
-        } else if constexpr (evidence_format::Duration<Type>) {
-            write(item.count());
-        } else if constexpr (Optional<Type>) {
-            write(item.value());
-        } else if constexpr (requires { item.second; }) {
-            write_pair(item.first, item.second);
-        } else if constexpr (Object<Type>) {
-            out_ += '{';
-            for (const auto& [name, value] : item) {
-                cell_name_ = plain_columns_.contains(name) ? "" : std::string_view(name);
-                write_name(name);
-                out_ += ':';
-                write(value);
-                out_ += ',';
-            }
-            cell_name_ = {};
-            close('}');
-        } else if constexpr (std::ranges::range<Type>) {
-            out_ += '[';
-            for (const auto& each : item) {
-                write(each);
-                out_ += ',';
-            }
-            close(']');
-        } else {
-            out_ += '{';
-            members(Of<Type>(), *this, item);
-            close('}');
-        }
+    void write_entry(const std::string& name, const auto& value) {
+        cell_name_ = plain_columns_.contains(name) ? "" : std::string_view(name);
+        write_name(name);
+        out_ += ':';
+        write(value);
+        cell_name_ = {};
     }
 
     Secrets& secrets_;
     const std::set<std::string>& plain_columns_;
     Pass pass_;
-    std::string out_;
     std::map<const void*, std::size_t> numbers_;
     std::string_view cell_name_;
     bool is_data_ = false;

@@ -2,19 +2,18 @@
 
 #include <array>
 #include <string_view>
-#include <type_traits>
 
 #include "tester/campaign/result/stored_run.h"
 
 namespace redeliver::tester {
 
-/// The members of each stored type, for writing and for reading. `io.data` marks texts that may
-/// hold secrets, and `io.page` what is stored only for trials that confirm a finding. A member that
-/// is missing in a file is zero or empty, so older files lack a new one without harm.
+/// The members of each stored type, as scenarios/json/members.h describes. `io.data` marks texts
+/// that may hold secrets, and `io.page` what is stored only for trials that confirm a finding. A
+/// member that is missing in a file is zero or empty, so older files lack a new one without harm.
 namespace evidence_format {
 
 template <class Type>
-using Of = std::type_identity<Type>;
+struct Of {};
 
 void members(Of<Step> /*type*/, auto& io, auto& it) {
     io("command", it.command);
@@ -482,63 +481,68 @@ void members(Of<StoredRun> /*type*/, auto& io, auto& it) {
 
 // The words for the values of each enumeration, in their order.
 
-template <class Enum>
-inline constexpr auto words = nullptr;
-template <>
-inline constexpr auto words<Purpose> = std::array{
-    "planned",      "idle",         "baseline", "late_idle", "late_baseline", "probe",
-    "control",      "sample",       "repeat",   "fresh",     "two_replicas",  "longer",
-    "kept_control", "continuation", "schedule", "part",      "shared_wait",   "own_horizon"};
-template <>
-inline constexpr auto words<Rival> =
-    std::array{"same_key", "other_key", "next_request", "other_operation"};
-template <>
-inline constexpr auto words<Processes> = std::array{"kept", "fresh"};
-template <>
-inline constexpr auto words<Clock> = std::array{"stands", "runs"};
-template <>
-inline constexpr auto words<SentCall::Role> =
-    std::array{"in_order", "serial", "overlapping", "following", "repeat", "early"};
-template <>
-inline constexpr auto words<WorkerFault::Site> = std::array{
-    "any_step", "own_request", "consumer_step", "consumer_work", "call", "by_role", "none"};
-template <>
-inline constexpr auto words<WorkerFault::IfExecuted> =
-    std::array{"fires", "needs_undo", "too_late"};
-template <>
-inline constexpr auto words<WorkerFault::Needs> = std::array{"nothing", "messages", "consumers"};
-template <>
-inline constexpr auto words<model::Column::Shows> = std::array{"text", "message", "instant", "age"};
-template <>
-inline constexpr auto words<Event::Kind> =
-    std::array{"published",   "delivered",   "claimed",     "acknowledged", "asked", "took_effect",
-               "crashed",     "paused",      "resumed",     "cut",          "ended", "started",
-               "time_passed", "other_fault", "server_back", "stopped",      "deaf"};
-template <>
-inline constexpr auto words<Column::Type> = std::array{"other", "number", "time"};
-template <>
-inline constexpr auto words<Write::Kind> = std::array{"row", "message", "mail", "call", "line"};
-template <>
-inline constexpr auto words<Write::Cause> = std::array{"unknown", "step", "near_step", "timer"};
-template <>
-inline constexpr auto words<LastingFault::End> =
-    std::array{"horizon", "no_pause", "lock", "exit", "call_given_up", "call_repeated"};
-template <>
-inline constexpr auto words<model::Access> = std::array{"unknown", "reads", "writes", "commits"};
-template <>
-inline constexpr auto words<StepTraits::Store> = std::array{"none", "with_log", "without_log"};
-template <>
-inline constexpr auto words<Record::Ending> = std::array{"settled", "unfinished", "undecided"};
-template <>
-inline constexpr auto words<EffectPlace::Kind> =
-    std::array{"call", "stream", "topic", "queue", "list", "counter", "member"};
-template <>
-inline constexpr auto words<Gap::Kind> =
-    std::array{"requests", "faults",   "effects", "option", "settlement",
-               "database", "baseline", "inputs",  "servers"};
-template <>
-inline constexpr auto words<RequestHistory::Skipped> =
-    std::array{"start_up", "no_message", "poll", "background", "repeated"};
+inline auto words_for(Of<Purpose> /*type*/) {
+    return std::array{
+        "planned",      "idle",         "baseline", "late_idle", "late_baseline", "probe",
+        "control",      "sample",       "repeat",   "fresh",     "two_replicas",  "longer",
+        "kept_control", "continuation", "schedule", "part",      "shared_wait",   "own_horizon"};
+}
+inline auto words_for(Of<Rival> /*type*/) {
+    return std::array{"same_key", "other_key", "next_request", "other_operation"};
+}
+inline auto words_for(Of<Processes> /*type*/) { return std::array{"kept", "fresh"}; }
+inline auto words_for(Of<Clock> /*type*/) { return std::array{"stands", "runs"}; }
+inline auto words_for(Of<SentCall::Role> /*type*/) {
+    return std::array{"in_order", "serial", "overlapping", "following", "repeat", "early"};
+}
+inline auto words_for(Of<WorkerFault::Site> /*type*/) {
+    return std::array{"any_step", "own_request", "consumer_step", "consumer_work",
+                      "call",     "by_role",     "none"};
+}
+inline auto words_for(Of<WorkerFault::IfExecuted> /*type*/) {
+    return std::array{"fires", "needs_undo", "too_late"};
+}
+inline auto words_for(Of<WorkerFault::Needs> /*type*/) {
+    return std::array{"nothing", "messages", "consumers"};
+}
+inline auto words_for(Of<model::Column::Shows> /*type*/) {
+    return std::array{"text", "message", "instant", "age"};
+}
+inline auto words_for(Of<Event::Kind> /*type*/) {
+    return std::array{"published",   "delivered", "claimed",     "acknowledged", "asked",
+                      "took_effect", "crashed",   "paused",      "resumed",      "cut",
+                      "ended",       "started",   "time_passed", "other_fault",  "server_back",
+                      "stopped",     "deaf"};
+}
+inline auto words_for(Of<Column::Type> /*type*/) { return std::array{"other", "number", "time"}; }
+inline auto words_for(Of<Write::Kind> /*type*/) {
+    return std::array{"row", "message", "mail", "call", "line"};
+}
+inline auto words_for(Of<Write::Cause> /*type*/) {
+    return std::array{"unknown", "step", "near_step", "timer"};
+}
+inline auto words_for(Of<LastingFault::End> /*type*/) {
+    return std::array{"horizon", "no_pause", "lock", "exit", "call_given_up", "call_repeated"};
+}
+inline auto words_for(Of<model::Access> /*type*/) {
+    return std::array{"unknown", "reads", "writes", "commits"};
+}
+inline auto words_for(Of<StepTraits::Store> /*type*/) {
+    return std::array{"none", "with_log", "without_log"};
+}
+inline auto words_for(Of<Record::Ending> /*type*/) {
+    return std::array{"settled", "unfinished", "undecided"};
+}
+inline auto words_for(Of<EffectPlace::Kind> /*type*/) {
+    return std::array{"call", "stream", "topic", "queue", "list", "counter", "member"};
+}
+inline auto words_for(Of<Gap::Kind> /*type*/) {
+    return std::array{"requests", "faults",   "effects", "option", "settlement",
+                      "database", "baseline", "inputs",  "servers"};
+}
+inline auto words_for(Of<RequestHistory::Skipped> /*type*/) {
+    return std::array{"start_up", "no_message", "poll", "background", "repeated"};
+}
 
 /// The first line of a file.
 struct Header {
@@ -559,20 +563,6 @@ void members(Of<Header> /*type*/, auto& io, auto& it) {
 /// hexadecimal.
 inline constexpr std::string_view hex_mark = "hex:";
 
-template <class Type>
-concept Optional = requires(Type item) {
-    item.has_value();
-};
-template <class Type>
-concept Map = requires {
-    typename Type::mapped_type;
-};
-template <class Type>
-concept Object = Map<Type> && std::is_same_v<typename Type::key_type, std::string>;
-template <class Type>
-concept Duration = requires {
-    typename Type::period;
-};
 using FaultAction = decltype(WorkerFault::before);
 
 }  // namespace evidence_format

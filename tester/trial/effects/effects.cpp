@@ -10,6 +10,7 @@
 
 #include "tester/evidence/call_names.h"
 #include "tester/evidence/messages/decoding.h"
+#include "tester/evidence/messages/placeholders.h"
 #include "tester/evidence/messages/request_history.h"
 #include "tester/trial/effects/increments.h"
 

@@ -27,7 +27,7 @@ namespace redis = model::redis;
 
 using Numbers = std::map<std::string, std::uint64_t>;
 
-Numbers numbers_of(const scenarios::TrialResult& result) {
+Numbers numbers_of(const explore::TrialResult& result) {
     Numbers numbers;
     for (const scenarios::Total& total : result.totals)
         numbers[std::string(total.name)] = total.value;
@@ -88,9 +88,9 @@ void reconcile(conformance::HiredisBroker& broker, const Numbers& ledger, Compar
 bool check(std::uint64_t seed) {
     const auto story = scenarios::find_story("lab-check");
     sim::ensure(story.has_value(), "the catalogue has the story lab-check");
-    scenarios::TrialRunner runner;
-    const scenarios::Plan plan = scenarios::plan_of(runner, *story, seed);
-    const auto modelled = runner.run(*story, plan, seed, scenarios::Level::ledger);
+    explore::TrialRunner runner;
+    const scenarios::Plan plan = explore::plan_of(runner, *story, seed);
+    const auto modelled = runner.run(*story, plan, seed, explore::Level::ledger);
 
     const conformance::TemporaryFolder folder;
     conformance::ReferenceClock clock(folder.path());

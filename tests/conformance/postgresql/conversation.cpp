@@ -55,10 +55,10 @@ private:
 
 }  // namespace
 
-std::optional<Script> conversation_of(scenarios::TrialRunner& runner,
+std::optional<Script> conversation_of(explore::TrialRunner& runner,
                                       const scenarios::Scenario& scenario, std::uint64_t seed) {
     Scribe scribe;
-    const scenarios::Plan plan = scenarios::plan_of(runner, scenario, seed);
+    const scenarios::Plan plan = explore::plan_of(runner, scenario, seed);
     scenarios::run_before(runner, scribe, scenario, plan, seed);
     return scribe.script();
 }

@@ -21,7 +21,7 @@ int play_stories() {
     ReferenceClock clock(folder.path());
     PostgresServer server(clock, {{"max_connections", "400"}});
     Duel duel(server, clock);
-    scenarios::TrialRunner runner;
+    explore::TrialRunner runner;
     std::uint64_t left_out = 0;
     for (const scenarios::Scenario& story : scenarios::all_stories(scenarios::chat_system())) {
         if (story.name == "long") continue;  // Says what others say, many times over.

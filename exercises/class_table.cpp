@@ -1,4 +1,4 @@
-#include "cli/exercises/class_table.h"
+#include "exercises/class_table.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include "reports/text/csv_row.h"
 #include "reports/text/paragraph.h"
 
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 namespace {
 
@@ -110,4 +110,4 @@ std::string class_csv(std::span<const Student> students) {
     return csv;
 }
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises

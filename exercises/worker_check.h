@@ -1,8 +1,8 @@
 #pragma once
 
-#include "cli/exercises/answer.h"
+#include "exercises/answer.h"
 
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 /// Tests the exercise's starter in the sandbox of its language. Throws tester::NotTestable if that
 /// cannot run, as when the system denies namespaces. Otherwise every answer would lose its points.
@@ -15,4 +15,4 @@ void require_working_sandbox(const Exercise& exercise, const Answer& starter,
 Failure check_worker(const Exercise& exercise, const scenarios::json::Value& check,
                      const Answer& answer, const Conditions& conditions);
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises

@@ -1,4 +1,4 @@
-#include "cli/exercises/answer_sandbox.h"
+#include "exercises/answer_sandbox.h"
 
 #include <fmt/format.h>
 
@@ -10,7 +10,7 @@
 #include "sim/ascii.h"
 #include "tester/world/sandbox/view_plan.h"
 
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 namespace {
 
@@ -95,4 +95,4 @@ std::optional<std::string> folder_that_shows(const AnswerSandbox& sandbox,
     return {};
 }
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises

@@ -1,15 +1,15 @@
-#include "cli/exercises/handout.h"
+#include "exercises/handout.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "cli/exercises/story_check.h"
+#include "exercises/story_check.h"
 #include "reports/text/words.h"
 #include "scenarios/catalog/settings.h"
 #include "scenarios/format/codec.h"
 #include "sim/ensure.h"
 
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 namespace {
 
@@ -121,4 +121,4 @@ std::string client_file(const Language& language) {
     return "client" + std::string(language.ending);
 }
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises

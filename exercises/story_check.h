@@ -1,19 +1,19 @@
 #pragma once
 
-#include "cli/exercises/answer.h"
+#include "exercises/answer.h"
 #include "explore/search/coverage.h"
 #include "scenarios/story/fault_kinds.h"
 
 #include <vector>
 
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 /// The coverage of one answer, summed over all of its checks.
 struct AnswerCoverage {
-    scenarios::Coverage sum = {};
+    explore::Coverage sum = {};
     std::vector<std::string> notes = {};
 
-    void add(const scenarios::Scenario& story, const scenarios::Coverage& more);
+    void add(const scenarios::Scenario& story, const explore::Coverage& more);
 };
 
 /// Runs the student's settings under the workload, faults and promises of a check. Throws BadInput
@@ -24,4 +24,4 @@ Failure check_story(const Exercise& exercise, const scenarios::json::Value& chec
 /// The kinds of fault under "prove" in a check, or in the values that all checks share.
 std::vector<scenarios::FaultVariant> faults_to_prove(const scenarios::json::Value& check);
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises

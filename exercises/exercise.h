@@ -19,7 +19,7 @@ std::span<const EmbeddedFile> embedded_exercises();
 }  // namespace redeliver::scenarios
 
 /// Exercises and their grading. docs/guides/exercises.md describes the files.
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 /// A requirement on an answer. It is met if all of its checks pass.
 struct Part {
@@ -84,4 +84,4 @@ void merge(scenarios::json::Value& object, const scenarios::json::Value& changes
 const scenarios::json::Value* setting_in(const scenarios::json::Value& story,
                                          std::string_view path);
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises

@@ -1,24 +1,17 @@
-#include "cli/search/forecast.h"
-
-#include <fmt/format.h>
+#include "explore/explain/forecast.h"
 
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
-#include "cli/io/progress.h"
 #include "explore/explain/effects.h"
 #include "explore/search/campaign.h"
 #include "explore/shrink/breakage.h"
-#include "explore/sweep/overload.h"
-#include "reports/campaign/load_text.h"
-#include "reports/text/words.h"
 #include "scenarios/format/codec.h"
-#include "scenarios/story/load.h"
 #include "scenarios/story/plan.h"
 #include "sim/fault_table.h"
 
-namespace redeliver::cli {
+namespace redeliver::explore {
 
 namespace {
 
@@ -32,7 +25,7 @@ constexpr std::uint32_t guarded_messages = 40;
 constexpr std::uint64_t sampled_events = 200'000;
 constexpr std::chrono::milliseconds sampling{20};
 
-std::uint64_t messages_of(const scenarios::Scenario& story) {
+std::uint64_t messages_in(const scenarios::Scenario& story) {
     return std::max<std::uint64_t>(message_count(story.workload), 1);
 }
 
@@ -66,17 +59,16 @@ scenarios::Scenario smallest_part_of(const scenarios::Scenario& story) {
 
 /// Whether the full story also violates the promise without the guards, which are default settings
 /// that it relies on. Tries only a few seeds.
-bool breaks_without(const scenarios::Guards& guards, scenarios::Scenario story,
-                    std::uint64_t first_seed, std::uint64_t seeds) {
+bool breaks_without(const Guards& guards, scenarios::Scenario story, std::uint64_t first_seed,
+                    std::uint64_t seeds) {
     constexpr std::uint64_t messages_tried = 4'000;
-    seeds = std::min(seeds, std::max<std::uint64_t>(messages_tried / messages_of(story), 1));
-    scenarios::TrialRunner runner;
+    seeds = std::min(seeds, std::max<std::uint64_t>(messages_tried / messages_in(story), 1));
+    TrialRunner runner;
     try {
         for (const std::string& setting : guards.taken_away) apply_setting(story, setting);
         const scenarios::AddressBook book = survey(runner, story);
         for (std::uint64_t seed = first_seed; seed < first_seed + seeds; ++seed) {
-            const auto result =
-                runner.run(story, expand(story, book, seed), seed, scenarios::Level::ledger);
+            const auto result = runner.run(story, expand(story, book, seed), seed, Level::ledger);
             if (verdict_of(result, guards.promise).holds == properties::Holds::violated)
                 return true;
         }
@@ -87,8 +79,8 @@ bool breaks_without(const scenarios::Guards& guards, scenarios::Scenario story,
 }
 
 double seconds_of_trial(const scenarios::Scenario& sample) {
-    scenarios::TrialRunner runner;
-    const scenarios::CappedTrials capped(runner, sampled_events);
+    TrialRunner runner;
+    const CappedTrials capped(runner, sampled_events);
     std::uint64_t trials = 0;
     std::chrono::duration<double> taken{};
     try {
@@ -96,7 +88,7 @@ double seconds_of_trial(const scenarios::Scenario& sample) {
         const auto began = std::chrono::steady_clock::now();
         for (; taken < sampling; taken = std::chrono::steady_clock::now() - began) {
             ++trials;
-            runner.run(sample, expand(sample, book, trials), trials, scenarios::Level::ledger);
+            runner.run(sample, expand(sample, book, trials), trials, Level::ledger);
         }
     } catch (const sim::PlanError&) {
         return 0;  // The real run reports the invalid fault plan.
@@ -115,41 +107,20 @@ std::string without_long_value(std::string setting) {
 }  // namespace
 
 double seconds_for(const scenarios::Scenario& story, std::uint64_t seeds) {
-    if (messages_of(story) <= soon_done / seeds) return 0;
+    if (messages_in(story) <= soon_done / seeds) return 0;
     const scenarios::Scenario sample = beginning_of(story, sampled_messages);
     double seconds = seconds_of_trial(sample);
     // Extrapolate from two sample sizes. A trial has a fixed cost, such as a cluster's idle polls,
     // so only the difference between the samples is scaled up.
-    if (messages_of(story) > messages_of(sample)) {
+    if (messages_in(story) > messages_in(sample)) {
         const scenarios::Scenario larger = beginning_of(story, 10 * sampled_messages);
         const auto more_messages = [&](const scenarios::Scenario& of) {
-            return static_cast<double>(messages_of(of) - messages_of(sample));
+            return static_cast<double>(messages_in(of) - messages_in(sample));
         };
         seconds += std::max(seconds_of_trial(larger) - seconds, 0.0) * more_messages(story) /
                    more_messages(larger);
     }
     return seconds * static_cast<double>(seeds);
-}
-
-std::optional<std::string> overload_of(const scenarios::Scenario& story) {
-    const scenarios::Load load = load_of(story);
-    if (!load.is_too_much()) return {};
-    return fmt::format("{}: the last of {} is answered after {}; {}", reports::load_text(load),
-                       reports::counted(load.messages, "message"),
-                       waiting_time(std::chrono::duration<double>(load.work).count()),
-                       reports::load_advice(load));
-}
-
-bool spares_trials(const scenarios::Scenario& story, std::uint64_t trials) {
-    return scenarios::spares_trials(load_of(story), trials);
-}
-
-void warn_of_overload(const scenarios::Scenario& story, Streams& streams) {
-    auto warning = overload_of(story);
-    if (!warning) warning = reports::republisher_text(story);
-    if (!warning) return;
-    streams.err.print(fmt::format("redeliver: {}: {}\n", story.name, *warning));
-    streams.err.flush();
 }
 
 std::vector<std::string> without_effect(const scenarios::Scenario& story, std::uint64_t first_seed,
@@ -160,17 +131,17 @@ std::vector<std::string> without_effect(const scenarios::Scenario& story, std::u
     return settings;
 }
 
-std::optional<scenarios::Guards> guards_of(
-    const scenarios::Scenario& story, std::uint64_t first_seed, std::uint64_t seeds,
-    const std::function<bool(std::string_view path)>& is_written) {
+std::optional<Guards> guards_of(const scenarios::Scenario& story, std::uint64_t first_seed,
+                                std::uint64_t seeds,
+                                const std::function<bool(std::string_view path)>& is_written) {
     // Skip very large stories, because confirming the guards takes two more trials of the whole
     // story.
-    if (messages_of(story) > soon_done / 10) return {};
-    if (messages_of(story) <= guarded_messages)
+    if (messages_in(story) > soon_done / 10) return {};
+    if (messages_in(story) <= guarded_messages)
         return find_guards(story, first_seed, seeds, is_written);
     auto guards = find_guards(smallest_part_of(story), first_seed, seeds, is_written);
     if (guards && !breaks_without(*guards, story, first_seed, seeds)) return {};
     return guards;
 }
 
-}  // namespace redeliver::cli
+}  // namespace redeliver::explore

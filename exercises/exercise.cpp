@@ -1,4 +1,4 @@
-#include "cli/exercises/exercise.h"
+#include "exercises/exercise.h"
 
 #include <algorithm>
 #include <array>
@@ -7,7 +7,7 @@
 #include "scenarios/json/parse.h"
 #include "sim/ensure.h"
 
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 using scenarios::json::Reader;
 using scenarios::json::Value;
@@ -123,4 +123,4 @@ const Value* setting_in(const Value& story, std::string_view path) {
     return found;
 }
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises

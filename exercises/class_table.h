@@ -4,11 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "cli/exercises/marks.h"
+#include "exercises/marks.h"
 #include "reports/text/look.h"
 
 /// The results of a class. It has at least one student, and all have marks for the same exercises.
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 struct Student {
     std::string folder;
@@ -25,4 +25,4 @@ std::string class_table(std::span<const Student> students, const reports::Look& 
 /// A row for each student: the points for every part, the total, the maximum and the reasons.
 std::string class_csv(std::span<const Student> students);
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises

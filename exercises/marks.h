@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "cli/exercises/answer.h"
+#include "exercises/answer.h"
 
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 /// What one student earned in one exercise.
 struct Marks {
@@ -22,4 +22,4 @@ Marks no_points(const Exercise& exercise, const std::string& reason);
 /// Runs the checks of the exercise. An answer that cannot be used gets no points, with the reason.
 Marks grade_answer(const Exercise& exercise, const Answer& answer, const Conditions& conditions);
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises

@@ -1,4 +1,4 @@
-#include "cli/exercises/story_check.h"
+#include "exercises/story_check.h"
 
 #include <fmt/format.h>
 
@@ -14,7 +14,7 @@
 #include "scenarios/json/parse.h"
 #include "sim/ensure.h"
 
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 using scenarios::json::Value;
 
@@ -71,18 +71,18 @@ scenarios::Scenario scenario_of(const Value& story, const Answer& answer) {
     }
 }
 
-Failure failure_of(const scenarios::StoryResult& result) {
-    for (const scenarios::PromiseResult& promise : result.promises) {
-        if (promise.expected != scenarios::Expected::holds) continue;
+Failure failure_of(const explore::StoryResult& result) {
+    for (const explore::PromiseResult& promise : result.promises) {
+        if (promise.expected != explore::Expected::holds) continue;
         if (promise.violated > 0)
             return fmt::format("{} broke in {} of {} trials", promise.name, promise.violated,
                                result.seeds);
         if (promise.tested == 0) return fmt::format("{} was never tested", promise.name);
     }
-    for (const scenarios::SurpriseReport& surprise : result.surprises) {
+    for (const explore::SurpriseReport& surprise : result.surprises) {
         // Seeds that behave too much alike are a weakness of the check, not of the answer.
-        if (surprise.what == scenarios::Surprise::too_few_behaviours) continue;
-        if (surprise.what == scenarios::Surprise::path_unreached)
+        if (surprise.what == explore::Surprise::too_few_behaviours) continue;
+        if (surprise.what == explore::Surprise::path_unreached)
             return fmt::format("no trial reached {}, so this part was not tested", surprise.name);
         return fmt::format("{}: {}", surprise.name, surprise.detail);
     }
@@ -92,21 +92,20 @@ Failure failure_of(const scenarios::StoryResult& result) {
 /// Fails if the answer has removed a required step. A student must not pass by deleting the step
 /// during which a fault or a race can occur.
 Failure missing_step(const scenarios::Scenario& scenario, const Value& needed) {
-    const std::vector<scenarios::HandlerStep> steps = system_of(scenario).handler_steps();
+    const std::vector<scenarios::HandlerStep>& steps = outline_of(scenario).handler_steps;
     for (const Value& step : needed.children)
         if (std::ranges::count(steps, step.text, &scenarios::HandlerStep::step) == 0)
             return fmt::format("the step '{}' is gone", step.text);
     return {};
 }
 
-Failure failure_of_proof(const scenarios::Scenario& scenario,
-                         const scenarios::Exploration& result) {
-    for (const scenarios::ExploredPromise& promise : result.promises)
-        if (promise.expected == scenarios::Expected::holds && promise.violated > 0)
+Failure failure_of_proof(const scenarios::Scenario& scenario, const explore::Exploration& result) {
+    for (const explore::ExploredPromise& promise : result.promises)
+        if (promise.expected == explore::Expected::holds && promise.violated > 0)
             return fmt::format("{} broke in {} of {} trials of the proof", promise.name,
                                promise.violated, result.tried);
-    const scenarios::ExplorationJudgement judgement = judge(scenario, result, 0);
-    if (judgement.outcome == scenarios::Conclusion::as_expected) return {};
+    const explore::ExplorationJudgement judgement = judge(scenario, result, 0);
+    if (judgement.outcome == explore::Conclusion::as_expected) return {};
     return judgement.sentences.front();
 }
 
@@ -121,8 +120,8 @@ std::vector<scenarios::FaultVariant> faults_to_prove(const Value& check) {
     return kinds;
 }
 
-void AnswerCoverage::add(const scenarios::Scenario& story, const scenarios::Coverage& more) {
-    if (sum.trials.size() != more.trials.size()) sum = scenarios::Coverage::of(story);
+void AnswerCoverage::add(const scenarios::Scenario& story, const explore::Coverage& more) {
+    if (sum.trials.size() != more.trials.size()) sum = explore::Coverage::of(story);
     sum.add(more);
     notes = design_notes(story, sum);
 }
@@ -143,27 +142,27 @@ Failure check_story(const Exercise& exercise, const Value& check, const Answer& 
         if (Failure failure = missing_step(scenario, *needed)) return failure;
 
     const auto deadline = std::chrono::steady_clock::now() + conditions.time_limit;
-    const auto attend = [&](const scenarios::Whereabouts&) {
+    const auto attend = [&](const explore::Whereabouts&) {
         conditions.attend();
-        if (std::chrono::steady_clock::now() > deadline) throw scenarios::Interrupted();
+        if (std::chrono::steady_clock::now() > deadline) throw explore::Interrupted();
     };
     std::string too_slow =
         fmt::format("the trials did not finish within {} s", conditions.time_limit.count());
     if (!faults_to_prove(whole).empty()) {
-        const auto strategy = scenarios::enumerate(
+        const auto strategy = explore::enumerate(
             scenario, {.seed = conditions.seed, .variants = faults_to_prove(whole)});
-        const scenarios::Exploration proof =
-            scenarios::explore(scenario, *strategy, {.attend = attend});
+        const explore::Exploration proof =
+            explore::explore(scenario, *strategy, {.attend = attend});
         conditions.attend();
-        if (proof.scope.end == scenarios::Scope::End::ahead) return too_slow;
+        if (proof.scope.end == explore::Scope::End::ahead) return too_slow;
         coverage.add(scenario, proof.coverage);
         return failure_of_proof(scenario, proof);
     }
-    const scenarios::StoryResult result =
-        run_story(scenario, {.first_seed = conditions.seed * seeds_for_a_class,
-                             .seeds = scenario.seeds,
-                             .attend = attend});
-    conditions.attend();  // Rethrow an interruption, which run_story() swallows.
+    const explore::StoryResult result =
+        explore::run_story(scenario, {.first_seed = conditions.seed * seeds_for_a_class,
+                                      .seeds = scenario.seeds,
+                                      .attend = attend});
+    conditions.attend();  // Rethrow an interruption, which explore::run_story() swallows.
 
     if (result.seeds < scenario.seeds) return too_slow;
     coverage.add(scenario, result.coverage);
@@ -174,4 +173,4 @@ Failure check_story(const Exercise& exercise, const Value& check, const Answer& 
     return {};
 }
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises

@@ -1,4 +1,4 @@
-#include "cli/exercises/worker_check.h"
+#include "exercises/worker_check.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -12,7 +12,7 @@
 #include <sstream>
 #include <system_error>
 
-#include "cli/exercises/handout.h"
+#include "exercises/handout.h"
 #include "reports/text/words.h"
 #include "scenarios/format/reader.h"
 #include "scenarios/json/parse.h"
@@ -20,7 +20,7 @@
 #include "tester/world/process/not_testable.h"
 #include "tester/world/process/private_folder.h"
 
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 using scenarios::json::Value;
 
@@ -239,4 +239,4 @@ Failure check_worker(const Exercise& exercise, const Value& check, const Answer&
     return failure_in_log(run->work_log, wanted);
 }
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises

@@ -3,10 +3,10 @@
 #include <optional>
 #include <string>
 
-#include "cli/exercises/exercise.h"
+#include "exercises/exercise.h"
 #include "tester/world/sandbox/jail.h"
 
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 /// What the test of an answer sees of this machine: the system's programs and libraries, redeliver,
 /// and the installation of one interpreter.
@@ -26,4 +26,4 @@ std::optional<AnswerSandbox> plan_sandbox(const Language& language);
 /// The folder of the machine through which every answer could read `path`, if there is one.
 std::optional<std::string> folder_that_shows(const AnswerSandbox& sandbox, const std::string& path);
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises

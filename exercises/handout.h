@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "cli/exercises/answer.h"
+#include "exercises/answer.h"
 
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 /// The broken files that a student can start from: one story, or a worker in each language.
 std::vector<Answer> starters_of(const Exercise& exercise);
@@ -24,4 +24,4 @@ std::string client_file(const Language& language);
 /// The paragraphs of the task, and one for each handler step that an answer must keep.
 std::vector<std::string> task_of(const Exercise& exercise);
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises

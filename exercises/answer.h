@@ -7,10 +7,10 @@
 #include <optional>
 #include <string>
 
-#include "cli/exercises/answer_sandbox.h"
-#include "cli/exercises/exercise.h"
+#include "exercises/answer_sandbox.h"
+#include "exercises/exercise.h"
 
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 /// The one file that a student hands in for an exercise.
 struct Answer {
@@ -34,4 +34,4 @@ struct Conditions {
 /// Why a check failed. Nothing if it passed.
 using Failure = std::optional<std::string>;
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises

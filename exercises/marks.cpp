@@ -1,14 +1,14 @@
-#include "cli/exercises/marks.h"
+#include "exercises/marks.h"
 
 #include <fmt/format.h>
 
 #include <numeric>
 
-#include "cli/exercises/story_check.h"
-#include "cli/exercises/worker_check.h"
+#include "exercises/story_check.h"
+#include "exercises/worker_check.h"
 #include "scenarios/json/bad_input.h"
 
-namespace redeliver::cli::exercises {
+namespace redeliver::exercises {
 
 namespace {
 
@@ -55,4 +55,4 @@ Marks grade_answer(const Exercise& exercise, const Answer& answer, const Conditi
     }
 }
 
-}  // namespace redeliver::cli::exercises
+}  // namespace redeliver::exercises
