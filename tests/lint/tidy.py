@@ -22,9 +22,8 @@ from pathlib import Path
 
 from changes import changed_files
 
-# What matters of how the build compiles. Libraries are Debian's, so they need no paths; examples include what
-# the build offers to programs.
-COMPILE = ["-std=c++23", "-I.", "-Ibuild/release/include", "-isystem", "build/quickjs"]
+# Editors read this file too. Libraries are Debian's, so it needs no paths for them.
+COMPILE = Path("compile_flags.txt").read_text(encoding="utf-8").split()
 
 
 def gcc_folder() -> Path:
