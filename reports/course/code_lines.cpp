@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "reports/course/chat_code.h"
+#include "scenarios/story/system_kind.h"
 
 namespace redeliver::reports {
 namespace {

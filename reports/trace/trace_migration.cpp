@@ -8,6 +8,7 @@
 
 #include "reports/trace/trace.h"
 #include "reports/trace/trace_messages.h"
+#include "reports/trial/trial_report.h"
 #include "scenarios/json/bad_input.h"
 #include "scenarios/json/parse.h"
 
