@@ -251,6 +251,7 @@ void members(Of<tester::Effect> /*type*/, auto& io, auto& effect) {
 }
 
 void members(Of<std::shared_ptr<const tester::Course>> /*type*/, auto& io, auto& stored) {
+    // NOLINTNEXTLINE(misc-const-correctness): a reader fills it.
     tester::Course course = stored ? *stored : tester::Course();
     io("key", course.key);
     io("operation", course.operation);

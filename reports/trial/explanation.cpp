@@ -152,7 +152,7 @@ std::string value_text(const Variation& variation) {
     std::string text = "(now " + variation.was;
     if (variation.still_breaks && *variation.still_breaks != variation.was)
         text += fmt::format(", still breaks with {}", *variation.still_breaks);
-    text += ")";
+    text += ')';
     if (variation.origin == Variation::Origin::repair) text += ": the repair that the story names";
     if (variation.faults == Variation::Faults::miss) text += "; one of the faults then never fires";
     return text + limits_text(variation);
@@ -253,7 +253,7 @@ std::string lines_at_margin(const ExplainedCase& explained, Verbosity verbosity,
     text +=
         sentence_lines(sentences(trial_of(explained), explained.broken(), explained.explanation),
                        "", label_width, look);
-    text += "\n";
+    text += '\n';
     text += need_lines(explained, look);
     text += variation_lines(explained, look);
     if (verbosity == Verbosity::verbose) text += chance_lines(explained, look);
@@ -320,7 +320,7 @@ std::string reason_and_fix(const ExplainedCase& explained, const Look& look) {
         sentences(trial_of(explained), explained.broken(), explanation), "why ", label_width, look);
     text += need_lines(explained, look);
     if (explanation.hints == explore::Hints::hidden) return text;
-    text += "\n";
+    text += '\n';
     if (explanation.passing.empty()) text += no_fix_line(explanation, 0, look);
     const std::vector<Variation> all = explanation.suggestions();
     const auto harmless =

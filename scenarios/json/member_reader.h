@@ -48,7 +48,7 @@ public:
         leave();
     }
 
-    static const std::string& decoded(const std::string& text) { return text; }
+    static std::string decoded(const std::string& text) { return text; }
 
     /// Reads the current value.
     template <class Type>
