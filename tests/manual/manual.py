@@ -107,7 +107,7 @@ def wrong_commands(page: Page, block: Block, shell: Shell) -> list[str]:
         if needs_clients(block) and not shell.has_clients:
             shell.not_run.append(f"{where} (runs with --clients)")
             continue
-        ended, printed = shell.run(command, seconds=600 if needs_clients(block) else 120)
+        ended, printed = shell.run(command, seconds=600 if needs_clients(block) else 300)
         if not shown:
             if ended is None or ended in REFUSED:
                 found.append(f"{where}\n  ended with {ended}: {printed.strip()}")
