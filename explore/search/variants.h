@@ -15,7 +15,7 @@ namespace redeliver::explore {
 /// left out if the system has none.
 std::vector<FaultVariant> variants_of(const Scenario& scenario);
 /// The fault variants that the system supports, whatever a story sets. Admin commands are included
-/// only if `survives_admin_commands()` is true. Runs none of the system's simulated code.
+/// only if the system has `admin_targets()`. Runs none of the system's simulated code.
 std::vector<FaultVariant> variants_of(const SystemKind& system);
 
 /// The `chosen` variants, or the default ones if that is empty, without `user_gives_up`. That one
