@@ -5,6 +5,8 @@
 
 #include <string>
 
+#include <fmt/format.h>
+
 namespace redeliver::tester {
 namespace secrets_test {
 
@@ -26,6 +28,17 @@ TEST(Secrets, AreFoundInCommandsHeadersAndBodies) {
     }
     for (const std::string text : {"set password = $1", "curl -b jar.txt http://a.test:80/a@b"})
         EXPECT_EQ(Secrets().masked_data("", text), text);
+}
+
+TEST(Secrets, WithOneStartAreToldApartInEverySpelling) {
+    TextReplacer replacer;
+    constexpr int tokens = 3000;
+    for (int i = 0; i < tokens; ++i)
+        replacer.add({fmt::format("-st/{:04}+x", i), fmt::format("<{}>", i)});
+
+    EXPECT_EQ(replacer.applied_to(R"(-st/0007+x %2Dst%2f2999%2Bx -st\/1234\u002bx -st/3000+x)"),
+              "<7> <2999> <1234> -st/3000+x");
+    EXPECT_EQ(replacer.applied_to("-st/25... -st/2..."), "<2500>... -st/2...");
 }
 
 TEST(Secrets, OnlySomeNamesOfVariablesMakeOne) {

@@ -1,11 +1,10 @@
 #include "tester/evidence/secrets/text_replacer.h"
 
 #include <algorithm>
-#include <array>
+#include <ranges>
 #include <utility>
 
 #include <fmt/format.h>
-#include <boost/algorithm/string/predicate.hpp>
 #include <boost/locale/encoding_utf.hpp>
 
 #include "sim/ascii.h"
@@ -13,11 +12,11 @@
 namespace redeliver::tester {
 namespace {
 
-constexpr std::size_t longest_index = 4;
+/// Of a text that was cut short. A shorter start tells little, and may be that of another word.
+constexpr std::size_t shortest_start = 6;
 
-std::string_view index_of_text(std::string_view text) {
-    text = text.substr(0, longest_index);
-    return {text.begin(), std::ranges::find_if_not(text, sim::is_alphanumeric)};
+bool starts_with_ellipsis(std::string_view text) {
+    return text.starts_with("...") || text.starts_with("…");
 }
 
 /// A character that is no ASCII letter or digit, with all its bytes.
@@ -59,9 +58,17 @@ std::size_t spelling_size(std::string_view character, std::string_view text) {
         return std::min(text.find_first_not_of(' ', 1), text.size());
     const std::size_t backslashes = std::min(text.find_first_not_of('\\'), text.size());
     if (character == "\\" && backslashes > 0) return backslashes;
+    const std::string_view rest = text.substr(backslashes);
+    // Most of a text is letters and digits, and only these few start an escape.
+    if (rest.empty() || (sim::is_alphanumeric(rest.front()) &&
+                         !std::string_view("unrtx").contains(sim::lower_letter(rest.front()))))
+        return 0;
+    thread_local std::map<std::string, std::vector<std::string>, std::less<>> escapes;
+    auto own = escapes.find(character);
+    if (own == escapes.end()) own = escapes.emplace(character, escapes_of(character)).first;
     std::size_t longest = 0;
-    for (const std::string& escape : escapes_of(character))
-        if (boost::istarts_with(text.substr(backslashes), escape))
+    for (const std::string& escape : own->second)
+        if (std::ranges::equal(rest.substr(0, escape.size()), escape, {}, sim::lower_letter))
             longest = std::max(longest, escape.size());
     return longest == 0 ? 0 : backslashes + longest;
 }
@@ -88,11 +95,8 @@ Span escaped_match(const TextReplacer::Rule& rule, std::string_view text) {
         while (character == "\\" && read < rule.text.size() && rule.text[read] == '\\') ++read;
         if (read <= rule.kept) span.begin = span.end;
     }
-    // A shorter start tells little, and may be that of another word.
-    constexpr std::size_t shortest_start = 6;
-    const std::string_view rest = text.substr(span.end);
     const bool is_cut =
-        read >= rule.kept + shortest_start && (rest.starts_with("...") || rest.starts_with("…"));
+        read >= rule.kept + shortest_start && starts_with_ellipsis(text.substr(span.end));
     return read == rule.text.size() || is_cut ? span : Span();
 }
 
@@ -106,42 +110,86 @@ Span match(const TextReplacer::Rule& rule, std::string_view text) {
 
 }  // namespace
 
+std::size_t TextReplacer::node_for(std::string_view text, std::size_t node) {
+    while (true) {
+        Node& parent = nodes_[node];
+        const std::string_view rest = text.substr(parent.depth);
+        // A run of backslashes may have any length, so no node follows one.
+        if (!parent.is_split || rest.empty() || rest.front() == '\\') return node;
+        const bool is_letter = sim::is_alphanumeric(rest.front());
+        const std::string_view character = is_letter ? rest.substr(0, 1) : first_character(rest);
+        node = is_letter ? parent.after_letter.emplace(rest.front(), nodes_.size()).first->second
+                         : parent.after_other.emplace(character, nodes_.size()).first->second;
+        if (node == nodes_.size()) nodes_.push_back({.depth = parent.depth + character.size()});
+    }
+}
+
+void TextReplacer::split(std::size_t node) {
+    nodes_[node].is_split = true;
+    for (const std::size_t rule : std::exchange(nodes_[node].rules, {})) {
+        const std::size_t own = node_for(rules_[rule].text, node);
+        nodes_[own].rules.push_back(rule);
+    }
+}
+
 void TextReplacer::add(Rule rule) {
+    constexpr std::size_t most_rules_in_node = 4;
     // In JSON, a last backslash could be taken from the escape of a quote.
     while (rule.text.ends_with('\\')) rule.text.pop_back();
     if (rule.text.size() <= rule.kept) return;
-    const std::string index(index_of_text(rule.text));
     first_bytes_.set(static_cast<unsigned char>(rule.text.front()));
-    if (index.empty())
+    if (!sim::is_alphanumeric(rule.text.front()))
         for (const char start : {'\\', '%', '&'})
             first_bytes_.set(static_cast<unsigned char>(start));
-    std::vector<Rule>& rules = rules_[index];
-    const auto earlier = std::ranges::find(rules, rule.text, &Rule::text);
-    if (earlier == rules.end())
-        rules.push_back(std::move(rule));
-    else if (rule.overrides)
-        *earlier = std::move(rule);
+    const std::size_t node = node_for(rule.text, 0);
+    for (const std::size_t earlier : nodes_[node].rules) {
+        if (rules_[earlier].text != rule.text) continue;
+        if (rule.overrides) rules_[earlier] = std::move(rule);
+        return;
+    }
+    nodes_[node].rules.push_back(rules_.size());
+    rules_.push_back(std::move(rule));
+    if (!nodes_[node].is_split && nodes_[node].rules.size() > most_rules_in_node) split(node);
+}
+
+void TextReplacer::find_candidates(std::size_t node, std::string_view rest,
+                                   std::vector<std::size_t>& candidates) const {
+    const Node& own = nodes_[node];
+    candidates.append_range(own.rules);
+    if (rest.empty()) return;
+    // A text that was cut short may go on in any way.
+    const bool is_cut = own.depth >= shortest_start && starts_with_ellipsis(rest);
+    if (is_cut)
+        for (const std::size_t next : own.after_letter | std::views::values)
+            find_candidates(next, rest, candidates);
+    else if (const auto next = own.after_letter.find(rest.front()); next != own.after_letter.end())
+        find_candidates(next->second, rest.substr(1), candidates);
+    for (const auto& [character, next] : own.after_other) {
+        const std::size_t size = is_cut ? 0 : spelling_size(character, rest);
+        if (is_cut || size > 0) find_candidates(next, rest.substr(size), candidates);
+        // The text itself may hold what looks like an escape.
+        if (size > character.size() && rest.starts_with(character))
+            find_candidates(next, rest.substr(character.size()), candidates);
+    }
 }
 
 std::string TextReplacer::applied_to(std::string_view text) const {
-    if (rules_.empty()) return std::string(text);
     std::string result;
     std::size_t copied = 0;
+    std::vector<std::size_t> candidates;
     for (std::size_t at = 0; at < text.size(); ++at) {
         if (!first_bytes_[static_cast<unsigned char>(text[at])]) continue;
         const std::string_view rest = text.substr(at);
-        const std::string_view index = index_of_text(rest);
+        candidates.clear();
+        find_candidates(0, rest, candidates);
+        std::ranges::sort(candidates);
         const Rule* best = nullptr;
         Span longest;
-        for (std::size_t size = index.empty() ? 0 : 1; size <= index.size(); ++size) {
-            const auto candidates = rules_.find(index.substr(0, size));
-            if (candidates == rules_.end()) continue;
-            for (const Rule& rule : candidates->second)
-                if (const Span span = match(rule, rest); span.end > longest.end) {
-                    longest = span;
-                    best = &rule;
-                }
-        }
+        for (const std::size_t rule : candidates)
+            if (const Span span = match(rules_[rule], rest); span.end > longest.end) {
+                longest = span;
+                best = &rules_[rule];
+            }
         if (best == nullptr) continue;
         result.append(text.substr(copied, at + longest.begin - copied)).append(best->replacement);
         copied = at + longest.end;

@@ -29,8 +29,28 @@ public:
     std::string applied_to(std::string_view text) const;
 
 private:
-    /// By the letters and digits with which they start, up to four. Those are never escaped.
-    std::map<std::string, std::vector<Rule>, std::less<>> rules_;
+    /// The rules whose texts have one start. A program may make new tokens in every trial, so a
+    /// node with many rules passes them on by their next character.
+    struct Node {
+        /// The size of that start.
+        std::size_t depth = 0;
+        /// Indexes into `rules_`.
+        std::vector<std::size_t> rules = {};
+        /// Indexes into `nodes_`. Letters and digits are never escaped.
+        std::map<char, std::size_t> after_letter = {};
+        std::map<std::string, std::size_t, std::less<>> after_other = {};
+        bool is_split = false;
+    };
+
+    /// The node that holds this text, or would. It must be `node` or lie below it.
+    std::size_t node_for(std::string_view text, std::size_t node);
+    void split(std::size_t node);
+    /// Adds the rules that may fit, if `rest` is what follows the start that `node` has.
+    void find_candidates(std::size_t node, std::string_view rest,
+                         std::vector<std::size_t>& candidates) const;
+
+    std::vector<Rule> rules_;
+    std::vector<Node> nodes_ = std::vector<Node>(1);
     std::bitset<256> first_bytes_;
 };
 
