@@ -1,5 +1,7 @@
 """Two brokers in one application: Kafka, relay, RabbitMQ, billing, PostgreSQL. verdicts.sh runs this."""
 
+import gzip
+import json
 import os
 import shlex
 import sys
@@ -34,6 +36,14 @@ def app(_, start_response):
     start_response("204 No Content", [])
     return []
 wsgiref.simple_server.make_server("localhost", 5000, app).serve_forever()"""
+CONNECTS_TO_REDIS_LATE = """import pika, redis
+channel = pika.BlockingConnection().channel()
+channel.exchange_declare("uploads", "fanout")
+channel.queue_declare("uploads", durable=True)
+channel.queue_bind("uploads", "uploads")
+for method, _, _ in channel.consume("uploads"):
+    redis.Redis().set("listed", 1)
+    channel.basic_ack(method.delivery_tag)"""
 UPLOAD = "import pika; pika.BlockingConnection().channel().basic_publish('uploads', '', b'video')"
 
 
@@ -60,6 +70,14 @@ class Services(WithApplication):
         web = ("--service", "web: " + shlex.join([sys.executable, "-c", COMPUTES_UNDER_A_WATCHDOG]))
         options = ("--request", "curl -sf localhost:5000", "--jobs", "1", *only("killed-before"))
         self.gives(0, ["passed"], *web, *options)
+
+    def test_all_jobs_mean_the_same_broker(self):
+        lister = ("--service", "lister: " + shlex.join([sys.executable, "-c", CONNECTS_TO_REDIS_LATE]))
+        request = ("--request", shlex.join([sys.executable, "-c", UPLOAD]))
+        self.gives(0, ["passed"], *lister, *request, "--restart", "--jobs", "2", *only("outage"))
+        with gzip.open(self.folder / "out/evidence.jsonl.gz") as evidence:
+            brokers = {json.loads(line)["record"]["broker"] for line in list(evidence)[1:]}
+        self.assertEqual(brokers, {"RabbitMQ"})
 
     def test_group_that_was_replaced_holds_no_later_message(self):
         lister = ("--service", "lister: " + shlex.join([sys.executable, "-c", NEW_GROUP_AT_EACH_START]))

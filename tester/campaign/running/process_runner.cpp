@@ -112,6 +112,8 @@ void ProcessRunner::copy_baseline(const ProcessRunner& other) {
     shortcuts_ = other.shortcuts_;
     recoveries_ = other.recoveries_;
     seen_ = other.seen_;
+    // A plan calls the entry `idle`, so all jobs must mean the same broker by that.
+    servers_.choose_entry(servers_.at(servers_.index_of(other.servers_.entry().name())));
     effects_.copy_choice(other.effects_);
     numbers_.start_after(other.numbers_);
     shared_publisher_.copy_baseline(other.shared_publisher_);
