@@ -340,6 +340,8 @@ struct Record {
     std::uint32_t poison = 0;
     /// It was committed, and is in no dead-letter topic.
     bool is_poison_dropped = false;
+    /// The number of a later message that was committed without its work, or 0.
+    std::uint32_t skipped_probe = 0;
     /// How long it has held up the messages behind it, if that was too long.
     std::chrono::milliseconds held_up{0};
     /// The trial ended early, because one message came again and again.

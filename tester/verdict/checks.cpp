@@ -88,6 +88,7 @@ Violations lost(const History& history) {
             messages.push_back(message);
     }
     if (record.is_poison_dropped) messages.push_back(record.poison);
+    if (record.skipped_probe > 0) messages.push_back(record.skipped_probe);
     return messages;
 }
 

@@ -137,6 +137,18 @@ def hangs_after_error():
         commit(record)
 
 
+def skips_a_record_after_an_error():
+    has_failed = False
+    for record in records():
+        if has_failed:
+            has_failed = False
+            continue
+        has_failed = not try_to_charge(record)
+        if has_failed:
+            charge(record)
+        commit(record)
+
+
 def commits_after_timeout():
     socket.setdefaulttimeout(3)
     for record in records():

@@ -74,6 +74,11 @@ class Verdicts(WithKafka):
     def test_loop_that_hangs_behind_heartbeats(self):
         self.gives(1, ["DEAF"], *ONE, *FAILED, "--first", *consumer("hangs_after_error"))
 
+    def test_worker_that_skips_one_record_is_not_deaf(self):
+        command = consumer("skips_a_record_after_an_error")
+        output = self.gives(1, ["LOST", "o-2 is never processed"], *ONE, *ALONE, *FAILED, *command)
+        self.assertNotIn("DEAF", output)
+
     def test_commit_after_a_timeout_is_no_commit_during_the_work(self):
         texts = ["LOST", "moves the offset past this message", "does not get through for a while"]
         output = self.gives(1, texts, *ONE, *KILLED_LATE, *consumer("commits_after_timeout"))

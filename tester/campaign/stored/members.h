@@ -336,6 +336,7 @@ void members(Of<Record> /*type*/, auto& io, auto& it) {
     io("keys", it.keys);
     io("poison", it.poison);
     io("is_poison_dropped", it.is_poison_dropped);
+    io("skipped_probe", it.skipped_probe);
     io("held_up_ms", it.held_up);
     io("is_of_producer", it.is_of_producer);
     io("is_cut_short", it.is_cut_short);

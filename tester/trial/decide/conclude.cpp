@@ -31,6 +31,7 @@ public:
         if (trial_.plan.is_application) return {};
         record_.last_seen_in = memory.last_seen_in;
         find_deaf_workers();
+        record_.skipped_probe = memory.skipped_probe;
         for (const auto& [number, each] : backlog_.messages)
             if (each.role == Role::probe || each.role == Role::group_probe)
                 record_.effects.erase(number);

@@ -121,6 +121,7 @@ private:
     bool may_work_unseen(const Messages& missing);
     bool awaits_progress(const Messages& missing);
     bool awaits_group_probe();
+    bool awaits_second_probe(std::uint32_t probe);
     bool probes_disturbed_member(std::uint32_t probe);
     bool passes_time(Milliseconds limit, const std::string& what);
     Milliseconds group_horizon() const;

@@ -134,10 +134,23 @@ bool Decider::awaits_group_probe() {
         return false;
     const std::uint32_t probe = last_with(MessageState::Role::group_probe);
     if (probe == 0) return missing_effects().empty() && act(Probe{MessageState::Role::group_probe});
+    if (memory_.ignored_probe > 0) return awaits_second_probe(probe);
     if (message(probe).has_effect || !is_uncommitted(probe)) return probes_disturbed_member(probe);
     if (passes_time(std::max(group_horizon(), timing::probe),
                     "a worker to take " + message(probe).key))
         return true;
+    memory_.ignored_probe = probe;
+    return act(Probe{MessageState::Role::group_probe});
+}
+
+/// A worker that skips one record is not deaf. It commits past that record with the next one.
+bool Decider::awaits_second_probe(std::uint32_t probe) {
+    const std::uint32_t ignored = memory_.ignored_probe;
+    if (message(probe).has_effect && !message(ignored).has_effect && !is_uncommitted(ignored)) {
+        memory_.skipped_probe = ignored;
+        return false;
+    }
+    if (passes_time(timing::probe, "a worker to take " + message(probe).key)) return true;
     memory_.has_given_up_on_members = true;
     return false;
 }

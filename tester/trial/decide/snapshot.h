@@ -230,11 +230,14 @@ struct Memory {
     std::optional<std::string> probed = {};
     bool has_stopped_listeners = false;
     bool has_given_up_on_members = false;
+    /// The probe that a group has left alone for a whole horizon, or 0.
+    std::uint32_t ignored_probe = 0;
     /// In real time, a message waits for a deadline on the servers' clocks.
     bool needs_running_clock = false;
 
     // Evidence for the record.
     std::vector<std::size_t> deaf = {};
+    std::uint32_t skipped_probe = 0;
     /// The messages that workers were still taking and putting back at the end of the horizon.
     Messages circling = {};
     Milliseconds waited{0};
