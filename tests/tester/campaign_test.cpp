@@ -223,6 +223,27 @@ TEST(WorkerCampaign, TriesAFindingAgainWithFreshProcesses) {
     EXPECT_EQ(fresh, 6);
 }
 
+TEST(WorkerCampaign, FindsTheFaultThatSpoilsTheLaterTrials) {
+    Pretended workers;
+    const auto run = [&](const TrialPlan& plan) {
+        Record record = workers.run(plan);
+        if (plan.fault && (plan.processes == Processes::kept || plan.has(Fault::long_outage)))
+            record.left = {1};
+        return record;
+    };
+    CampaignResult result;
+    try_every_fault(
+        run,
+        {.faults = {Fault::killed_before, Fault::killed_after, Fault::request_lost,
+                    Fault::answer_lost, Fault::long_outage},
+         .expected = both_once},
+        [](const Record&) {}, result);
+
+    const auto confirmed = std::ranges::find_if(result.findings, &Finding::is_confirmed);
+    ASSERT_NE(confirmed, result.findings.end());
+    EXPECT_TRUE(confirmed->plan.has(Fault::long_outage));
+}
+
 TEST(WorkerCampaign, ConfirmsNothingByARepeatWhoseFaultNeverFired) {
     const PlannedFault culprit = {{"XACK", 2}, Fault::killed_before};
     Pretended workers;

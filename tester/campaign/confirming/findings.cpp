@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -75,8 +76,21 @@ void Findings::simplify(const std::vector<Tried>& tried, Finding& finding, std::
     if (!finding.is_confirmed() && finding.record.application) finding.tries = 0;
     const std::vector<Tried> culprits = that_break(tried, promise, plan_.known);
     std::uint32_t repeated = 0;
-    for (std::size_t i = 0; i < culprits.size() && repeated < most_culprits; ++i) {
+    std::set<Fault> kinds;
+    for (std::size_t i = 0; i < culprits.size(); ++i) {
         const Breach breach = *std::ranges::find(culprits[i].breaches, promise, &Breach::promise);
+        const bool is_new_kind = kinds.insert(culprits[i].fault.fault).second;
+        // A fault may leave a process broken, and all later trials then seem guilty. So each
+        // further kind of fault gets one repeat.
+        if (repeated >= most_culprits) {
+            if (!is_new_kind || finding.is_confirmed() || !plan_.has_time()) return;
+            Finding once = {.breach = breach, .plan = plan_of(culprits[i]), .record = {}};
+            repeat(once, 1);
+            if (!once.is_confirmed()) {
+                finding.tries += once.tries;
+                continue;
+            }
+        }
         const TrialPlan trial = shrunk(plan_of(culprits[i]), promise);
         const TrialPlan thin = thinned(trial, breach);
         // A review has the repeats of only some culprits, which need not be the first.

@@ -32,7 +32,7 @@ public:
     bool has_repeated(const TrialPlan& trial) const;
     bool has_confirmed_any() const { return has_confirmed_any_; }
 
-    /// How many of the trials that broke a promise are repeated before giving up.
+    /// How many of the trials that broke a promise get all repeats. Others get only one.
     static constexpr std::uint32_t most_culprits = 3;
 
 private:

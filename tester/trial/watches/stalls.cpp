@@ -27,6 +27,8 @@ void note_takebacks(TrialState& trial, Timeline& timeline, Ledger& ledger) {
                 timeline.log(Event::Kind::cut, worker.name, message,
                              fmt::format("loses its channel, after it has held a message for {}",
                                          time_text(held_for)));
+                // Whatever kept the message may keep those of the next trial too.
+                trial.has_marked_workers = true;
                 if (!trial.record.held_for.emplace(message, held_for).second)
                     ledger.end_in_loop(message);
             }
