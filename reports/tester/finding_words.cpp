@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <ranges>
 #include <sstream>
 
@@ -373,7 +374,20 @@ bool is_in_same_code(const FindingReport& one, const FindingReport& other) {
     return has_same_lines(is_gap ? 1 : one.source.size() + 1);
 }
 
+/// A violation that did not recur has no place of its own, so it goes where its damage is shown.
+bool only_echoes(const tester::Finding& unconfirmed, const tester::Finding& known) {
+    if (!unconfirmed.is_refuted() || unconfirmed.breach.operation != known.breach.operation)
+        return false;
+    const tester::Damage damage = unconfirmed.damage();
+    const tester::Damage shown = known.damage();
+    if (damage.empty() || shown.empty()) return unconfirmed.breach.promise == known.breach.promise;
+    return std::ranges::all_of(damage, [&](const tester::Harm& harm) {
+        return std::ranges::any_of(shown, std::bind_front(tester::is_same_harm, harm));
+    });
+}
+
 bool is_same_bug(const FindingReport& one, const FindingReport& other) {
+    if (only_echoes(*other.finding, *one.finding)) return true;
     if (one.finding->windows.empty() || other.finding->windows.empty()) return false;
     return one.finding->window_id == other.finding->window_id || is_in_same_code(one, other);
 }
@@ -517,12 +531,17 @@ std::vector<std::string> finding_notes(const std::vector<FindingReport>& finding
     const auto add = [&](const std::string& note) {
         if (std::ranges::count(notes, note) == 0) notes.push_back(note);
     };
-    for (const FindingReport& told : findings) {
+    for (const FindingReport& told : findings)
         if (const std::string& warning = told.horizon_warning; !warning.empty())
             add("work is missing or unfinished, " + warning.substr(0, warning.rfind(':')));
-        if (!told.why_no_source.empty() && !told.why_no_source.ends_with("at no step"))
-            add("there are " + told.why_no_source);
-    }
+    std::map<std::string, std::vector<std::string>> marks;
+    for (const Bug& bug : bugs_of(findings))
+        if (const std::string& why = bug.first->why_no_source;
+            !why.empty() && !why.ends_with("at no step"))
+            marks[why].push_back(bug.mark);
+    for (const auto& [why, own] : marks)
+        add(fmt::format("{} {} {} {}", own.size() == 1 ? "finding" : "findings",
+                        fmt::join(own, ", "), own.size() == 1 ? "has" : "have", why));
     return notes;
 }
 

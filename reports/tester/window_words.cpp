@@ -220,8 +220,8 @@ std::string requirement_of(const Window& window, const Damage& damage) {
                          "that the first still holds.",
                          after, before);
     if (kind != Promise::none_twice)
-        return "After the error, the work must be tried again, or be kept as failed where it can "
-               "be run again. What came before must be safe to repeat.";
+        return "After the error, the work must be tried again, and what came before must be safe "
+               "to repeat. Work that keeps failing must be kept where it can be run again.";
     const bool has_partner =
         is_stop && fits_one_transaction(window) && writes_all_of(window, damage);
     return fmt::format(

@@ -41,14 +41,24 @@ Promise kind_of_row(const RowDifference& row, const TableDifference& table,
                     const Record& baseline) {
     using How = RowDifference::How;
     using Writes = RealValues::Writes;
+    const auto has = [&](How how) {
+        return std::ranges::contains(table.details, how, &RowDifference::how);
+    };
+    const auto has_row_with = [&](Writes writes) {
+        return std::ranges::any_of(table.details, [&](const RowDifference& each) {
+            return each.how == How::different && each.real.writes == writes;
+        });
+    };
+    // What one row lacks may have gone into another, and then nothing is lost or repeated.
+    if (table.kind == TableDifference::Kind::different &&
+        ((has(How::extra) && has_row_with(Writes::too_few)) ||
+         (has(How::missing) && has_row_with(Writes::too_many))))
+        return Promise::none_different;
     if (row.how == How::different)
         return row.real.writes == Writes::too_few    ? Promise::none_lost
                : row.real.writes == Writes::too_many ? Promise::none_twice
                                                      : Promise::none_different;
     // A missing row beside an extra one may be one row with other values.
-    const auto has = [&](How how) {
-        return std::ranges::contains(table.details, how, &RowDifference::how);
-    };
     if (row.how == How::missing)
         return table.kind == TableDifference::Kind::lost || !has(How::extra)
                    ? Promise::none_lost

@@ -37,9 +37,14 @@ std::string opening_of(const Window& window) {
 
 /// Whether `known` shows this harm of `window` already.
 bool explains(const Window& known, const Window& window, const Harm& harm) {
-    if (known.lane.operation != window.lane.operation || known.lane.origin != window.lane.origin)
-        return false;
+    if (known.lane.operation != window.lane.operation) return false;
     const bool has_harm = std::ranges::any_of(known.damage, std::bind_front(is_same_harm, harm));
+    // Work that one kill repeats is no safer to repeat after an error and a kill.
+    if (known.lane.origin != window.lane.origin)
+        return has_harm && harm.kind == Promise::none_twice &&
+               known.lane.origin == Window::Lane::Origin::single &&
+               known.lane.kind == LaneKind::kills && known.course && window.course &&
+               known.course->service == window.course->service;
     if (is_of_process(known)) {
         // A process that does not outlive a broken connection cannot show how it bears other
         // faults.
@@ -168,13 +173,16 @@ std::vector<Tried> WindowGroup::trials(Promise promise) const {
     return all;
 }
 
-bool WindowGroup::has(Promise promise, const TrialPlan& trial) const {
-    return std::ranges::any_of(windows, [&](const Window& window) {
-        return std::ranges::any_of(window.trials, [&](const Tried& each) {
-            return std::ranges::contains(each.breaches, promise, &Breach::promise) &&
-                   has_faults(each, trial);
-        });
+bool has_trial(const Window& window, Promise promise, const TrialPlan& trial) {
+    return std::ranges::any_of(window.trials, [&](const Tried& each) {
+        return std::ranges::contains(each.breaches, promise, &Breach::promise) &&
+               has_faults(each, trial);
     });
+}
+
+bool WindowGroup::has(Promise promise, const TrialPlan& trial) const {
+    return std::ranges::any_of(windows,
+                               [&](const Window& each) { return has_trial(each, promise, trial); });
 }
 
 std::vector<WindowGroup> window_groups(const std::vector<Tried>& trials) {

@@ -22,6 +22,9 @@ struct WindowGroup {
     bool has(Promise promise, const TrialPlan& trial) const;
 };
 
+/// Whether a trial with these faults breaks the promise in this window.
+bool has_trial(const Window& window, Promise promise, const TrialPlan& trial);
+
 std::vector<WindowGroup> window_groups(const std::vector<Tried>& trials);
 
 }  // namespace redeliver::tester

@@ -142,7 +142,8 @@ private:
         return safe;
     }
 
-    /// Since the last safe hold: the first read of what is damaged or written, or else any step.
+    /// The first read of what is damaged or written since the last safe hold. Concurrent code goes
+    /// on during a hold, so failing that, the last such read before it, and else any step.
     std::optional<std::uint32_t> read_of(const Window& window) const {
         const std::set<std::uint32_t> holds = window.steps();
         std::uint32_t safe = 0;
@@ -151,17 +152,20 @@ private:
                 safe = std::max(safe, each->site.step);
         if (safe == *holds.begin()) return {};
         const std::vector<CourseStep>& steps = window.course->steps;
-        for (std::uint32_t i = safe; i < *holds.begin(); ++i) {
+        const auto is_check = [&](std::uint32_t i) {
             const auto is_its_place = [&](const Harm& harm) {
                 return steps[i].touches(harm.place);
             };
             const auto is_its_target = [&](std::uint32_t hold) {
                 return !steps[i].target.empty() && steps[i].target == steps[hold].target;
             };
-            if (steps[i].reads && (std::ranges::any_of(window.damage, is_its_place) ||
-                                   std::ranges::any_of(holds, is_its_target)))
-                return i;
-        }
+            return steps[i].reads && (std::ranges::any_of(window.damage, is_its_place) ||
+                                      std::ranges::any_of(holds, is_its_target));
+        };
+        for (std::uint32_t i = safe; i < *holds.begin(); ++i)
+            if (is_check(i)) return i;
+        for (std::uint32_t i = safe; i-- > 0;)
+            if (is_check(i)) return i;
         return safe;
     }
 

@@ -8,12 +8,15 @@
 
 #include <algorithm>
 #include <deque>
+#include <ranges>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "reports/tester/key_steps.h"
 #include "reports/tester/row_words.h"
+#include "tester/findings/damage.h"
 #include "tester/setup/case.h"
 #include "tests/tester/located_trials.h"
 
@@ -239,7 +242,7 @@ protected:
 };
 
 TEST_F(BugsOf, ListsLostThenRepeatedThenOtherThenUnconfirmed) {
-    add("unconfirmed", Promise::none_lost);
+    add("unconfirmed", Promise::none_half_done);
     findings.back().hits = 0;
     add("different", Promise::none_different);
     add("twice", Promise::none_twice);
@@ -247,6 +250,42 @@ TEST_F(BugsOf, ListsLostThenRepeatedThenOtherThenUnconfirmed) {
     add("lost", Promise::none_lost);
 
     EXPECT_THAT(bugs(), ElementsAre("lost", "twice", "different", "stuck", "unconfirmed"));
+}
+
+TEST_F(BugsOf, ListsAnUnconfirmedViolationWhereItsDamageIsShown) {
+    add("confirmed", located_trials::lost("orders"), "POST /a", 10);
+    add("echo", located_trials::lost("orders", "status"), "POST /a", 20);
+    findings.back().hits = 0;
+    add("news", located_trials::lost("refunds"), "POST /a", 30);
+    findings.back().hits = 0;
+
+    EXPECT_THAT(bugs(), ElementsAre("confirmed, also echo", "news"));
+}
+
+TEST_F(BugsOf, AreNamedInTheNoteOnMissingSourceLines) {
+    add("with a line", located_trials::twice("mail"), "", 10);
+    add("without", located_trials::lost("orders"), "", 20);
+    reported.back().why_no_source = "no source lines";
+
+    EXPECT_THAT(reports::finding_notes(reported), ElementsAre("finding B has no source lines"));
+}
+
+TEST(DamageOfRows, IsNoLossIfTheWriteHasGoneIntoAnotherRow) {
+    using How = RowDifference::How;
+    const RowDifference too_low = {
+        .how = How::different,
+        .real = {.expected = {{"total", "2"}}, .writes = RealValues::Writes::too_few}};
+    const auto kinds_of = [](const std::vector<RowDifference>& rows) {
+        Record trial;
+        trial.application.emplace().differences = {{.table = "visits", .details = rows}};
+        std::vector<Breach> breaches = {{Promise::none_different, 1}};
+        describe_damage(breaches, trial, {});
+        return breaches.front().damage | std::views::transform(&Harm::kind) |
+               std::ranges::to<std::set>();
+    };
+
+    EXPECT_THAT(kinds_of({too_low}), ElementsAre(Promise::none_lost));
+    EXPECT_THAT(kinds_of({too_low, {.how = How::extra}}), ElementsAre(Promise::none_different));
 }
 
 TEST_F(BugsOf, ListsARepeatedMailBeforeALostRecord) {

@@ -102,6 +102,31 @@ TEST_F(Windows, OfASenderJoinTheConsumerThatRepeatsItsWork) {
                 ElementsAre("repeat B-C TWICE x"));
 }
 
+TEST_F(Windows, AfterAnErrorJoinARepeatAndNoLoss) {
+    const auto branch = course_of("job", {"fail", "end"}, 1);
+    const auto after_error = [&](const Harm& harm) {
+        Tried tried = trial(branch, 1, {harm});
+        tried.then = {std::exchange(tried.fault, trial(job, 1, {}, Fault::request_lost).fault)};
+        return tried;
+    };
+    EXPECT_THAT(findings_in({trial(job, 3, {twice("x")}), after_error(twice("x"))}),
+                testing::SizeIs(1));
+    EXPECT_THAT(findings_in({trial(job, 3, {lost("x")}), after_error(lost("x"))}),
+                testing::SizeIs(2));
+}
+
+TEST_F(Windows, OfARaceOpenAtTheReadEvenIfALaterHoldIsSafe) {
+    Course course = *course_of("job", {"SELECT x", "UPDATE y", "INSERT x"});
+    course.steps[0].reads = true;
+    course.steps[0].target = course.steps[2].target = "x";
+    const auto concurrent = std::make_shared<const Course>(course);
+
+    const auto windows = windows_in({trial(concurrent, 1, {}, Fault::requests_overlap),
+                                     trial(concurrent, 2, {twice("x")}, Fault::requests_overlap)});
+
+    EXPECT_EQ(windows.at(0).read, 0U);
+}
+
 TEST_F(Windows, OfACopyAloneHaveNoShapeAndNoAdvice) {
     const auto groups = window_groups({trial(job, 0, {twice("x")}, Fault::published_twice)});
     const Window& window = groups.at(0).windows.at(0);

@@ -129,8 +129,11 @@ void add_windows(const std::vector<WindowGroup>& groups, const EffectTable& tabl
     if (group != groups.end()) {
         finding.window_id = group->id;
         finding.windows = group->windows;
-        std::ranges::stable_partition(finding.windows,
-                                      [&](const Window& each) { return each.has(promise); });
+        // The others may owe their damage to an earlier trial in the same processes.
+        std::ranges::stable_sort(finding.windows, {}, [&](const Window& each) {
+            return std::pair(!each.has(promise),
+                             finding.is_confirmed() && !has_trial(each, promise, finding.plan));
+        });
         // Its title must not name a step whose fault does only other harm.
         if (Window& first = finding.windows.front(); first.has(promise))
             std::erase_if(first.trials, [&](const Tried& each) {
