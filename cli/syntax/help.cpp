@@ -251,8 +251,7 @@ Examples:
   redeliver run standard --seeds 100000 --shard 2/2 --out shards
   redeliver merge shards --out findings
 
-docs/guides/campaigns.md has recipes for GitHub Actions, GNU parallel, Slurm and Kubernetes.
-docs/guides/ci.md has one for 'test'.)";
+docs/guides/ci.md has recipes for GitHub Actions, GNU parallel, Slurm and Kubernetes.)";
 
 const std::string_view after_report =
     R"(Writes the trial as a trace, DIR/trace.jsonl, and generates every format from it. Also writes

@@ -33,6 +33,16 @@ WORKER_FAULTS = {
     "SQS": "model/sqs/wire/faults.h",
 }
 
+# The systems that have no page of their own name.
+GUIDES = {
+    "pipeline": "../guides/pipeline.md",
+    "orders": "../systems/others.md#orders-on-kafka",
+    "streams": "../systems/others.md#why-a-queue",
+    "checkout": "../systems/others.md#write-to-a-database-and-a-broker",
+    "delays": "../systems/others.md#delayed-work",
+    "shards": "../systems/others.md#keep-order-with-shards",
+}
+
 
 def printed(program: Path, *arguments: str) -> str:
     return subprocess.check_output([program, *arguments], text=True, env={**os.environ, "COLUMNS": ""})
@@ -139,7 +149,7 @@ def faults_page(program: Path) -> str:
         "`redeliver test` injects these. [Workers](workers.md#faults) and each broker's guide have details.",
         table(["kind", "server", "what happens", "by default"], worker_faults(program)),
         "## Random faults",
-        "A story [asks for these](story-faults.md#random-faults) under `faults.random`. Run the story in\n"
+        "A story [asks for these](stories.md#random-faults) under `faults.random`. Run the story in\n"
         "the last column to see one. `redeliver list jobs --faults` prints those that apply to one system.",
         table(["kind", "what happens", "parameters", "where", "story"], random),
         "## Single faults",
@@ -194,7 +204,7 @@ def catalogue_page(program: Path) -> str:
         "`redeliver explain NAME` shows how a mistake breaks its promise."
     ]
     for system, summary in systems(program).items():
-        guide = "../guides/pipeline.md" if system == "pipeline" else f"../systems/{system}.md"
+        guide = GUIDES.get(system, f"../systems/{system}.md")
         promises = listed(program, "promises", system)["promises"]
         header = ["promise", "what must hold", "broken by"][: 3 if promises[0]["broken_by"] else 2]
         rows = [[f"`{each['name']}`", each["sentence"], each["broken_by"]] for each in promises]

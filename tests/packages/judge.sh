@@ -28,7 +28,7 @@ test_archive() {
     new_root python
     as_user tar --extract --file "/packages/$archive.tar.gz"
     use_package "/home/user/$archive" "/home/user/$archive/examples"
-    # The worker of docs/guides/redis.md.
+    # A worker that needs only Python.
     quietly as_user env --chdir="$archive" ./redeliver test --only killed-before --effects 'cat done.txt' -- \
         python3 tests/workers/worker.py none '{name}' .
 }
