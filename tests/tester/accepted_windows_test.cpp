@@ -43,9 +43,16 @@ TEST_F(AcceptedWindowsTest, AreOneLineWithBothBounds) {
 TEST_F(AcceptedWindowsTest, CoverAnyFaultOfTheirShapesAndLessDamage) {
     EXPECT_TRUE(accepts(known, trial(job, 2, {lost("mail")}, Fault::terminated)));
     EXPECT_TRUE(accepts(known, trial(job, 2, {lost("letters", "sent")}, Fault::long_outage)));
-    Harm wrong = lost("mail", "subject");
+    Harm wrong = lost("letters", "sent");
     wrong.kind = Promise::none_different;
     EXPECT_TRUE(accepts(known, trial(job, 3, {wrong})));
+}
+
+TEST_F(AcceptedWindowsTest, OfALostMailCoverNoWrongOne) {
+    const Harm wrong = {Harm::Rank::sent, Promise::none_different, "mail", "text"};
+    EXPECT_FALSE(accepts(known, trial(job, 3, {wrong})));
+    EXPECT_TRUE(accepts(accepting({trial(job, 3, {lost("mail")}), trial(job, 2, {wrong})}),
+                        trial(job, 2, {wrong})));
 }
 
 TEST_F(AcceptedWindowsTest, CoverNoNewPlaceNoWorseDamageAndNoWiderWindow) {

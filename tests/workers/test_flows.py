@@ -85,6 +85,13 @@ class Flows(WithReview):
         self.assertEqual(outcomes(output), {OPEN: "skipped", PAY: "passed", CANCEL: "skipped"})
         self.assertEqual(outcomes(self.command(1, "merge", "out", "--json")), WRONG)
 
+    def test_lines_of_an_operation_that_is_left_out_are_not_called_unused(self):
+        line = f'window  gap  LOST "mail"  after "the start"  before "the end"  of "{PAY}"\n'
+        (self.folder / "redeliver-accept.txt").write_text(line)
+        options = (*api(), *flow("", "/paid"), *only("killed-before"), "--json")
+        self.gives(0, ["matched no violation"], *options)
+        self.assertNotIn("matched no violation", self.gives(0, [], *options, "--operation", OPEN))
+
     def test_refused_resend_is_a_question(self):
         self.gives(2, ["HTTP 401 when it is sent again"], *api("once"), *flow(""), *only("request-retried"))
 

@@ -176,7 +176,7 @@ void list_accepted(const CampaignResult& result, const KnownBreaches& known,
     if (!lines.empty())
         gaps.push_back(
             {.kind = Gap::Kind::option,
-             .text = fmt::format("these lines of --accept matched no violation{}: {}",
+             .text = fmt::format("{}{}: {}", unused_lines_text,
                                  result.not_sampled > 0 ? " in this sample" : "", listed(lines)),
              .names = lines});
 }

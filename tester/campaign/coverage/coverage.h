@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "tester/campaign/confirming/campaign.h"
@@ -81,5 +82,9 @@ std::vector<Gap> gaps_of(const CampaignResult& result, const CampaignPlan& plan,
 bool passes(const CampaignResult& result, const std::vector<Gap>& gaps);
 /// A whole test that has injected no fault has not passed. A shard or an operation is only a part.
 void require_a_fault(const CampaignResult& result, std::vector<Gap>& gaps);
+
+/// How the gap begins that lists the unused lines of the accept file.
+inline constexpr std::string_view unused_lines_text =
+    "these lines of --accept matched no violation";
 
 }  // namespace redeliver::tester

@@ -140,6 +140,9 @@ void merge_operations(Result& whole, bool is_shard) {
     Summary& summary = whole.summary;
     campaign.is_planned = campaign.is_finished = summary.passes = true;
     summary.promises.clear();
+    // An operation that was left out may need any line of the accept file.
+    const bool is_partial = std::ranges::contains(
+        whole.survey.value().operations, FoundOperation::State::left_out, &FoundOperation::state);
     std::vector<ShardResult> parts;
     for (const Result& each : whole.operations) {
         if (!each.campaign) continue;
@@ -147,7 +150,8 @@ void merge_operations(Result& whole, bool is_shard) {
         add_summary(each, summary);
         ShardResult& part = parts.emplace_back(ShardResult{.summary = each.summary});
         std::erase_if(part.summary.gaps, [&](const Gap& gap) {
-            return gap.text == sample_gap(each.campaign->not_sampled).text;
+            return gap.text == sample_gap(each.campaign->not_sampled).text ||
+                   (is_partial && gap.text.starts_with(unused_lines_text));
         });
     }
     summary.endings = grouped_endings(summary.endings);

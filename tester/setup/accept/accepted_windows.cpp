@@ -119,8 +119,10 @@ void AcceptedWindow::add(const Harm& harm) {
 bool AcceptedWindow::lists(const Harm& harm) const {
     return std::ranges::any_of(damage, [&](const auto& each) {
         const auto& [kind, name] = each;
-        return (kind == harm.kind ||
-                (harm.kind == Promise::none_different && is_about_data(kind))) &&
+        // A wrong mail or call has reached somebody, which is other harm than a missing one.
+        const bool comes_with_it = harm.kind == Promise::none_different && is_about_data(kind) &&
+                                   harm.rank != Harm::Rank::sent;
+        return (kind == harm.kind || comes_with_it) &&
                (is_same_name(name, harm.name()) || is_same_name(name, harm.place));
     });
 }
