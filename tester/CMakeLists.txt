@@ -98,6 +98,7 @@ add_folder_library(tester
         findings/effect_table.cpp
         findings/executed_steps.cpp
         findings/step_labels.cpp
+        findings/step_sources.cpp
         findings/window_groups.cpp
         findings/windows.cpp
         plan/backlog_plan.cpp

@@ -98,6 +98,7 @@ void members(Of<tester::Tried> /*type*/, auto& io, auto& tried) {
     io("outcome", tried.outcome);
     io("covered", tried.is_covered);
     io("retried", tried.was_retried);
+    io("added_replica", tried.has_added_replica);
     io("site", tried.site);
     io("server", tried.server);
     io("sentence", tried.sentence);

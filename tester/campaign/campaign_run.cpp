@@ -10,6 +10,7 @@
 #include "tester/campaign/run_attempt.h"
 #include "tester/campaign/run_pace.h"
 #include "tester/campaign/state/internal_error.h"
+#include "tester/findings/step_sources.h"
 #include "tester/verdict/checks.h"
 
 namespace redeliver::tester {
@@ -164,6 +165,7 @@ void CampaignRun::keep_sources(const Record& record, const std::optional<Planned
                                CampaignResult& campaign) {
     stored_->sources.push_back(sources_of(record, std::filesystem::current_path()));
     stored_->sources.back().error = error;
+    if (!error) drop_doubtful_lines(stored_->sources.back(), record, campaign.calm);
     add_sources(stored_->sources.back(), campaign);
 }
 

@@ -13,6 +13,7 @@
 #include "tester/durations.h"
 #include "tester/evidence/messages/request_history.h"
 #include "tester/evidence/shapes.h"
+#include "tester/evidence/values/values.h"
 #include "tester/findings/executed_steps.h"
 
 namespace redeliver::tester {
@@ -278,6 +279,33 @@ std::string unconfirmed_publish(const Violation& it) {
                : "";
 }
 
+/// By place and column: how long after the end of the trial a time that it has stored is due.
+std::map<std::pair<std::string, std::string>, double> pending_times(const Record& record) {
+    std::map<std::pair<std::string, std::string>, double> times;
+    const auto data = record.application ? record.application->writes : nullptr;
+    if (!data) return times;
+    const double end = seconds_since_1970(data->ended);
+    for (const Write& write : data->writes)
+        for (const auto& [column, cell] : write.after.value_or(Row()))
+            if (const std::optional<double> time = time_in(cell, end); time && *time > end)
+                times[{write.place, column}] = *time - end;
+    return times;
+}
+
+/// No timer shows a retry that waits in a row, so the trial has not waited for it.
+std::string retry_beyond_horizon(const Violation& it) {
+    if (it.breach.promise == Promise::none_twice) return {};
+    const auto usual = pending_times(it.baseline);
+    for (const auto& [cell, left] : pending_times(it.trial))
+        if (!usual.contains(cell))
+            return fmt::format(
+                "{}.{} is set to {} after the trial's end: if a retry waits for that time, raise "
+                "--horizon beyond it",
+                cell.first, cell.second,
+                time_text(std::chrono::ceil<Milliseconds>(std::chrono::duration<double>(left))));
+    return {};
+}
+
 }  // namespace
 
 std::string next_attempt(const Violation& violation) {
@@ -291,7 +319,7 @@ std::string next_attempt(const Violation& violation) {
 std::vector<std::string> observations_of(const Violation& violation) {
     std::vector<std::string> all;
     for (const auto observe : {changed_key, acknowledged_loss, endless_wait, new_group,
-                               temporary_queue, unconfirmed_publish})
+                               temporary_queue, unconfirmed_publish, retry_beyond_horizon})
         if (std::string text = observe(violation); !text.empty()) all.push_back(std::move(text));
     return all;
 }

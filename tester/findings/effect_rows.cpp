@@ -7,6 +7,7 @@
 
 #include "tester/evidence/excuses/questions.h"
 #include "tester/evidence/excuses/rules.h"
+#include "tester/findings/step_sources.h"
 
 namespace redeliver::tester {
 namespace {
@@ -104,9 +105,10 @@ std::vector<EffectRow> effect_rows(const EffectTable& table, const std::vector<T
             row.name = course->name_before(position);
             if (table.kills.contains(key)) row.events = table.kills.at(key);
             if (position > 0) {
-                const std::vector<std::uint32_t>& steps = course->effects[position - 1].steps;
-                row.name = course->steps[steps.back()].name;
-                row.source = table.source_of(course.get(), course->steps[steps.front()].step);
+                const Effect& effect = course->effects[position - 1];
+                row.name = course->steps[effect.steps.back()].name;
+                row.source = table.source_of(course.get(),
+                                             course->steps[statement_of(effect, *course)].step);
             }
             rows.push_back(std::move(row));
         }

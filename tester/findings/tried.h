@@ -60,6 +60,8 @@ struct Tried {
     bool has_failed_request = false;
     /// A planned retry comes only if the request fails.
     bool was_retried = false;
+    /// An overlap has started a second replica, which may have done the harm by itself.
+    bool has_added_replica = false;
     FaultSite site = {};
     /// The server of the last fault's step, or the one that it takes down.
     std::string server = {};

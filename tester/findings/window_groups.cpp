@@ -29,6 +29,11 @@ bool has_plain_break(const Window& window) {
     });
 }
 
+/// Two replicas run from the start, and nothing else happens to them.
+bool is_of_idle_replicas(const Window& window) {
+    return !window.course && window.lane.fault == Fault::second_replica.name;
+}
+
 /// Without the ordinal, so it is the same in each round of a loop.
 std::string opening_of(const Window& window) {
     if (!window.course || window.first == 0) return {};
@@ -57,6 +62,8 @@ bool explains(const Window& known, const Window& window, const Harm& harm) {
                    : is_stall(harm.kind) && std::ranges::all_of(window.trials, has_stopped_there);
     }
     if (!has_harm) return false;
+    if (is_of_idle_replicas(known) && window.lane.kind == LaneKind::overlaps)
+        return std::ranges::all_of(window.trials, &Tried::has_added_replica);
     const bool is_near = is_in_same_course(known, window);
     // Two branches may open at the same effect, and go on differently.
     if (known.course && window.course && known.course->error && window.course->error)
@@ -189,11 +196,13 @@ std::vector<WindowGroup> window_groups(const std::vector<Tried>& trials) {
     std::vector<Window> windows = windows_in(trials);
     std::ranges::stable_sort(windows, {}, [](const Window& each) {
         const bool is_quiet = is_of_process(each) && !each.lane.fault.empty();
-        return std::tuple(each.lane.origin, each.lane.kind, !is_of_process(each), is_quiet,
-                          is_of_process(each) && !has_plain_break(each),
-                          measures_limit(Fault{each.lane.fault}), !each.course,
-                          each.lane.is_retried,
-                          each.course ? -static_cast<int>(each.course->number) : 0, each.first);
+        // Idle replicas come before the overlaps, some of which they explain.
+        const bool is_early = is_of_idle_replicas(each) && !is_of_process(each);
+        return std::tuple(
+            each.lane.origin, is_early ? LaneKind::overlaps : each.lane.kind, !is_early,
+            !is_of_process(each), is_quiet, is_of_process(each) && !has_plain_break(each),
+            measures_limit(Fault{each.lane.fault}), !each.course, each.lane.is_retried,
+            each.course ? -static_cast<int>(each.course->number) : 0, each.first);
     });
     std::vector<WindowGroup> groups;
     for (Window& window : windows) {

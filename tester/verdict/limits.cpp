@@ -114,8 +114,13 @@ std::optional<Limit> limit_of(const Record& record, const Effects& expected) {
     const std::string reaction = reaction_text(fault);
     const std::string length = time_text(fault.length.measured);
     limit.is_reached = !reaction.empty() || !damage.empty();
-    if (const auto time = reaction.empty() ? fault.last_attempt : fault.length;
-        limit.is_reached && time) {
+    // A service may give up its job at once, and exit much later for another reason.
+    if (record.application && fault.end == LastingEnd::exit && !damage.empty() &&
+        fault.length.measured >= std::chrono::seconds{1}) {
+        limit.text = fmt::format("an unknown time, perhaps not at all: after {}, {}, and {}",
+                                 length, reaction, damage);
+    } else if (const auto time = reaction.empty() ? fault.last_attempt : fault.length;
+               limit.is_reached && time) {
         limit.seconds = in_seconds(time->measured);
         const bool fails_at_once = fault.call.empty() && time->measured < std::chrono::seconds{1};
         limit.text =

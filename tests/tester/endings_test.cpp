@@ -348,6 +348,23 @@ TEST(Endings, TheCopyOfAMessageMustKeepItsId) {
             {{sent(8, 9), sent(7, 9)}, "TWICE"}});
 }
 
+TEST(Endings, AStatusThatEndsHigherIsNoRepeatedWrite) {
+    const auto through = [](const std::vector<std::string>& values) {
+        Writes writes;
+        for (const auto& [before, after] : values | std::views::pairwise)
+            writes.push_back(update("mails", {{"id", "1"}, {"n", before}}, {{"n", after}}));
+        return writes;
+    };
+    const auto shown_by = [&](const std::vector<std::string>& values) {
+        const Reference reference(evidence_of([&](int) { return through({"1", "2"}); }));
+        const Comparison result = compare(reference, trial(later, through(values)), {});
+        return result.differences.at(0).details.at(0).real.writes;
+    };
+
+    EXPECT_EQ(shown_by({"1", "2", "3"}), RealValues::Writes::too_many);
+    EXPECT_EQ(shown_by({"1", "3", "1", "4"}), RealValues::Writes::as_usual);
+}
+
 TEST(Endings, ACounterMustKeepItsExpiryEvenIfItIsIgnored) {
     const auto counted = [](int n, Writes writes, bool expires, const char* value = "1") {
         writes.push_back(insert("Redis limit", {{"value", value}}));

@@ -16,6 +16,7 @@
 
 #include "reports/tester/key_steps.h"
 #include "reports/tester/row_words.h"
+#include "tester/findings/aftermath.h"
 #include "tester/findings/damage.h"
 #include "tester/setup/case.h"
 #include "tests/tester/located_trials.h"
@@ -268,6 +269,24 @@ TEST_F(BugsOf, AreNamedInTheNoteOnMissingSourceLines) {
     reported.back().why_no_source = "no source lines";
 
     EXPECT_THAT(reports::finding_notes(reported), ElementsAre("finding B has no source lines"));
+}
+
+TEST(Observations, NameAStoredTimeThatOnlyTheTrialHasNotReached) {
+    const auto with_retry_at = [](const char* time) {
+        TrialWrites data = {.writes = {{.place = "jobs", .after = Row{{"run_at", time}}}},
+                            .ended = std::chrono::sys_days(std::chrono::year(2027) / 1 / 1)};
+        Record record;
+        record.application.emplace().writes = std::make_shared<const TrialWrites>(std::move(data));
+        return record;
+    };
+    const Record later = with_retry_at("2027-01-01 22:00:00+00");
+    const auto seen_beside = [&](const Record& baseline) {
+        return observations_of({{Promise::none_lost, 1}, {}, later, baseline, {}});
+    };
+
+    EXPECT_THAT(seen_beside(with_retry_at("2026-12-31 22:00:00+00")),
+                ElementsAre(testing::StartsWith("jobs.run_at is set to 22 hours after")));
+    EXPECT_THAT(seen_beside(later), testing::IsEmpty());
 }
 
 TEST(DamageOfRows, IsNoLossIfTheWriteHasGoneIntoAnotherRow) {

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "tester/findings/step_sources.h"
 #include "tester/world/process/shell_command.h"
 #include "tester/world/sources/stack_log.h"
 #include "tests/cli/program.h"
@@ -23,6 +24,36 @@ TEST(SourceLines, AFolderMayHaveANameLikeThatOfALibrary) {
     for (const char* const file : {"a.rb", "shop-packages/rq/a.py", "/srv/shop-packages/a.py",
                                    "lib/python/a.py", "gems/billing/a.rb", "lib/ruby/a.rb"})
         EXPECT_EQ(line_in(file).file, file);
+}
+
+TEST(SourceLines, AreDroppedIfAStepMayBeAnotherInTheBaseline) {
+    const auto step = [](const char* command, std::uint32_t occurrence) {
+        return Step{.command = command, .message = 1, .occurrence = occurrence};
+    };
+    const auto lines_left = [&](const std::vector<Step>& baseline) {
+        Sources sources = {.lines = {{step("COMMIT", 1), {"a.py", 1}},
+                                     {step("INSERT", 1), {"a.py", 2}},
+                                     {step("COMMIT", 2), {"a.py", 3}}}};
+        drop_doubtful_lines(sources,
+                            {.steps = {step("COMMIT", 1), step("INSERT", 1), step("COMMIT", 2)}},
+                            {.steps = baseline});
+        return sources.lines.size();
+    };
+
+    EXPECT_EQ(lines_left({step("COMMIT", 1), step("INSERT", 1), step("COMMIT", 2)}), 3U);
+    EXPECT_EQ(lines_left({step("GET", 1), step("COMMIT", 1), step("INSERT", 1), step("COMMIT", 2)}),
+              3U);
+    EXPECT_EQ(lines_left({step("COMMIT", 1), step("COMMIT", 2), step("INSERT", 1)}), 2U);
+    EXPECT_EQ(
+        lines_left({step("COMMIT", 1), step("INSERT", 1), step("COMMIT", 2), step("COMMIT", 3)}),
+        1U);
+}
+
+TEST(SourceLines, OfAWriteAreItsOwnAndOfACommitThoseOfItsFirstStatement) {
+    const Course course = {.steps = {{.target = "tags"}, {.target = "posts"}, {.name = "COMMIT"}}};
+
+    EXPECT_EQ(statement_of({.steps = {0, 1}}, course), 1U);
+    EXPECT_EQ(statement_of({.steps = {0, 1, 2}}, course), 0U);
 }
 
 TEST(SourceLines, InstalledFilesAreNotTheUsers) {

@@ -127,6 +127,16 @@ TEST_F(Windows, OfARaceOpenAtTheReadEvenIfALaterHoldIsSafe) {
     EXPECT_EQ(windows.at(0).read, 0U);
 }
 
+TEST_F(Windows, OfAnOverlapJoinTheReplicasThatDoTheHarmAlone) {
+    Tried replicas = trial(job, 0, {twice("mail")}, Fault::second_replica);
+    replicas.site = replicas.breaches.front().site = {};
+    Tried overlap = trial(job, 2, {twice("mail")}, Fault::requests_overlap);
+    EXPECT_THAT(findings_in({overlap, replicas}), testing::Contains("race B-C TWICE mail"));
+
+    overlap.has_added_replica = true;
+    EXPECT_THAT(findings_in({overlap, replicas}), ElementsAre("none the start-the end TWICE mail"));
+}
+
 TEST_F(Windows, OfACopyAloneHaveNoShapeAndNoAdvice) {
     const auto groups = window_groups({trial(job, 0, {twice("x")}, Fault::published_twice)});
     const Window& window = groups.at(0).windows.at(0);
@@ -161,6 +171,19 @@ TEST(EffectRows, FoldALoopAndKeepItsWorstOutcome) {
                                   testing::Field(&EffectRow::outcome, Outcome::not_tried),
                                   testing::Field(&EffectRow::name, "end")));
     EXPECT_THAT(rows[1].positions, ElementsAre(2, 4, 6));
+}
+
+TEST(Limits, AreUnknownIfTheWorkMayHaveFailedBeforeTheExit) {
+    using namespace std::chrono_literals;
+    Record record;
+    record.application.emplace();
+    LastingFault& outage = record.lasting.emplace();
+    outage.end = LastingFault::End::exit;
+    outage.length = {21s, 21s};
+    EXPECT_EQ(limit_of(record, {}).value().text, "up to 21 s; then the worker exits");
+
+    outage.damage = "the job is given up";
+    EXPECT_THAT(limit_of(record, {}).value().text, testing::StartsWith("an unknown time"));
 }
 
 TEST(Limits, AreLeftOutIfAShorterOutageDoesHarm) {

@@ -576,6 +576,7 @@ Tried Campaign::outcome_of(const TrialPlan& trial, const Record& record) const {
     Tried tried{.fault = *trial.fault,
                 .then = trial.then,
                 .was_retried = has_retry(record),
+                .has_added_replica = record.application && record.application->replicated,
                 .site = site_in(result_.tables.front(), trial, record),
                 .server = server_of(faults_of(trial).back().at, record),
                 .limit = limit_of(record, plan_.expected),

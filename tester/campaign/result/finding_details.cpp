@@ -5,6 +5,7 @@
 
 #include "tester/campaign/confirming/campaign.h"
 #include "tester/findings/aftermath.h"
+#include "tester/findings/step_sources.h"
 
 namespace redeliver::tester {
 namespace {
@@ -13,11 +14,11 @@ bool is_at_damage(const CourseStep& step, const Damage& damage) {
     return std::ranges::any_of(damage, [&](const Harm& each) { return step.touches(each.place); });
 }
 
-/// A reader wants the statement, and not the COMMIT that makes it last.
-std::uint32_t statement_of(const Effect& effect, const Course& course, const Damage& damage) {
+/// Of the statements of a transaction, one that writes what is damaged says most.
+std::uint32_t telling_step(const Effect& effect, const Course& course, const Damage& damage) {
     const auto damaged = std::ranges::find_if(
         effect.steps, [&](std::uint32_t each) { return is_at_damage(course.steps[each], damage); });
-    return damaged == effect.steps.end() ? effect.steps.front() : *damaged;
+    return damaged == effect.steps.end() ? statement_of(effect, course) : *damaged;
 }
 
 std::vector<Step> steps_of_window(const Window& window) {
@@ -26,7 +27,7 @@ std::vector<Step> steps_of_window(const Window& window) {
     std::set<std::uint32_t> shown;
     const auto add_effect = [&](std::uint32_t position) {
         if (position < course.effects.size())
-            shown.insert(statement_of(course.effects[position], course, window.damage));
+            shown.insert(telling_step(course.effects[position], course, window.damage));
     };
     const FaultFamily family = window.trials.front().site.family;
     if (window.lane.kind == Window::Lane::Kind::overlaps && !faults.empty()) {
@@ -55,7 +56,7 @@ std::vector<Step> steps_at_damage(const Finding& finding, const EffectTable& tab
     const Damage damage = finding.damage();
     for (const EffectTable::CoursePointer& course : table.courses)
         for (const Effect& effect : course->error ? std::vector<Effect>() : course->effects)
-            if (const CourseStep& each = course->steps[statement_of(effect, *course, damage)];
+            if (const CourseStep& each = course->steps[telling_step(effect, *course, damage)];
                 steps.size() < most_steps && is_at_damage(each, damage) &&
                 !std::ranges::contains(steps, each.step))
                 steps.push_back(each.step);

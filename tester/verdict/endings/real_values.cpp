@@ -17,14 +17,17 @@ std::optional<Number> distance_of(const Cell& cell) {
 }
 
 /// A value that is only overwritten once more does not show repeated work, but one that grows does.
+/// A number that goes back and forth, such as the code of a status, does not grow.
 RealValues::Writes writes_of(const Cell* found, const Cell* usual) {
     using Writes = RealValues::Writes;
     const int writes = found != nullptr ? found->writes : 0;
     const int usual_writes = usual != nullptr ? usual->writes : 0;
     if (writes < usual_writes) return Writes::too_few;
     if (writes == usual_writes || usual == nullptr) return Writes::as_usual;
-    const bool has_grown = distance_of(*usual) ? distance_of(*found) > distance_of(*usual)
-                                               : found->additions > usual->additions;
+    const int more_additions = found->additions - usual->additions;
+    const bool has_grown = distance_of(*usual) ? distance_of(*found) > distance_of(*usual) &&
+                                                     more_additions >= writes - usual_writes
+                                               : more_additions > 0;
     return has_grown ? Writes::too_many : Writes::as_usual;
 }
 

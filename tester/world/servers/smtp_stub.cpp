@@ -66,8 +66,9 @@ public:
         Client& client = clients_.at(connection);
         if (!client.is_in_data && client.input.empty() && bytes.starts_with("\x16\x03"))
             throw model::ProtocolViolation(
-                "connects to the mail server with TLS before its greeting: add --tls, and use port "
-                "465 or STARTTLS");
+                "connects to the mail server with TLS before its greeting: use port 465 or "
+                "STARTTLS, "
+                "and for a single worker add --tls");
         client.input += bytes;
     }
     std::size_t buffered(ConnectionId connection) const override {
