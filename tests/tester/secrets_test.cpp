@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "tester/evidence/record.h"
+
 namespace redeliver::tester {
 namespace secrets_test {
 
@@ -39,6 +41,23 @@ TEST(Secrets, WithOneStartAreToldApartInEverySpelling) {
     EXPECT_EQ(replacer.applied_to(R"(-st/0007+x %2Dst%2f2999%2Bx -st\/1234\u002bx -st/3000+x)"),
               "<7> <2999> <1234> -st/3000+x");
     EXPECT_EQ(replacer.applied_to("-st/25... -st/2..."), "<2500>... -st/2...");
+}
+
+TEST(Secrets, AColumnThatHasHeldOneHoldsOthers) {
+    const auto trial = [](const char* token, const char* other, bool has_reply) {
+        TrialWrites data = {
+            .writes = {{.place = "sessions", .after = Row{{"value", token}, {"ref", other}}}}};
+        if (has_reply) data.answers.emplace_back().cells = {{"access_token", token}};
+        Record record;
+        record.writes = std::make_shared<const TrialWrites>(std::move(data));
+        return record;
+    };
+    Secrets secrets;
+    secrets.learn_from(trial("st_dApwWH7l1dIpL3I5xKls", "lo_zxOlezuaUF0Xums7vILO", true));
+    secrets.learn_from(trial("st_q9XnHUFEFr4EcJq8uW2k", "lo_o1k7rhzO0b1i7fWrGe8M", false));
+
+    EXPECT_THAT(secrets.masked("st_q9XnHUFEFr4EcJq8uW2k"), testing::StartsWith("secret-"));
+    EXPECT_EQ(secrets.masked("lo_o1k7rhzO0b1i7fWrGe8M"), "lo_o1k7rhzO0b1i7fWrGe8M");
 }
 
 TEST(Secrets, OnlySomeNamesOfVariablesMakeOne) {

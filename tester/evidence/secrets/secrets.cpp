@@ -198,6 +198,18 @@ void Secrets::learn_from_path(std::string_view request, const Record& record) {
     }
 }
 
+/// A stored token may have its name only in a reply, which a killed service never sends.
+void Secrets::learn_from_column(const std::string& place, const std::string& column,
+                                const std::string& value) {
+    constexpr std::size_t shortest_token = 16;
+    if (value.size() < shortest_token || value.contains(' ')) return;
+    if (const auto known = marks_.find(value); known != marks_.end()) {
+        if (known->second.starts_with(secret_prefix)) secret_columns_.emplace(place, column);
+    } else if (secret_columns_.contains({place, column})) {
+        add_seen({value, column});
+    }
+}
+
 void Secrets::learn_from(const Record& record) {
     const TrialWrites* const data =
         record.application ? record.application->writes.get() : record.writes.get();
@@ -224,6 +236,10 @@ void Secrets::learn_from(const Record& record) {
         learn_row(write.headers);
     }
     for (const Answer& answer : data->answers) learn_row(answer.cells);
+    for (const Write& write : data->writes)
+        if (write.after)
+            for (const auto& [column, value] : *write.after)
+                learn_from_column(write.place, column, value);
 }
 
 std::string Secrets::masked_data(std::string_view name, std::string_view text) const {

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "tester/evidence/secrets/secret_names.h"
@@ -53,6 +54,8 @@ private:
     void add(const FoundSecret& secret, const std::string& mark);
     void add_leads(const FoundSecret& secret, const std::string& mark);
     void learn_from_path(std::string_view request, const Record& record);
+    void learn_from_column(const std::string& place, const std::string& column,
+                           const std::string& value);
     bool is_distinctive(std::string_view secret) const;
     std::string mark_of(std::string_view secret) const;
 
@@ -67,6 +70,8 @@ private:
     /// The name, the lead and the value of each secret that was added.
     using Sighting = std::tuple<std::string, std::string, std::string>;
     std::set<Sighting> sightings_;
+    /// By place and column.
+    std::set<std::pair<std::string, std::string>> secret_columns_;
     TextReplacer everywhere_;
     TextReplacer in_data_;
 };
