@@ -65,7 +65,12 @@ std::vector<PlannedFault> plan_backlogs(const Record& baseline) {
             if (kind != kinds.end())
                 plans.push_back({step, Fault::backlog, {}, *kind, rival, position});
         };
-        add(own.front(), faults_in_backlog(), 0);
+        // A batch may be claimed row by row. The second UPDATE is then still a part of the claim.
+        const auto claim = std::ranges::subrange(job.begin(), std::ranges::find(job, own.front()));
+        const auto unmistakable = std::ranges::find_if(own, [&](const Step& step) {
+            return !std::ranges::contains(claim, step.command, &Step::command);
+        });
+        add(unmistakable == own.end() ? own.front() : *unmistakable, faults_in_backlog(), 0);
         add(own.front(), {&Fault::killed_before, 1}, 1);
     }
     return plans;

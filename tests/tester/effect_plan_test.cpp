@@ -110,4 +110,14 @@ TEST(EffectPlan, AnOlderWorkerFileHasAllSteps) {
         read_worker_file(R"({"worker_file": 11, "procfile": "P"})", "w.json").has_all_steps);
 }
 
+TEST(BacklogPlan, FailsAStepThatTheClaimOfAnotherJobCannotBe) {
+    Record baseline =
+        baseline_of({"SELECT jobs", "UPDATE jobs", "COMMIT!", "UPDATE jobs!", "INSERT paid!"});
+    baseline.has_worker_clock = true;
+    for (auto& [step, traits] : baseline.traits) traits.is_job = true;
+    baseline.traits.at(baseline.steps.front()).is_fetch = true;
+
+    EXPECT_EQ(plan_backlogs(baseline).at(0).at.command, "INSERT paid");
+}
+
 }  // namespace redeliver::tester::effect_plan_test
