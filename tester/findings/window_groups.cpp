@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -194,13 +195,19 @@ bool WindowGroup::has(Promise promise, const TrialPlan& trial) const {
 
 std::vector<WindowGroup> window_groups(const std::vector<Tried>& trials) {
     std::vector<Window> windows = windows_in(trials);
-    std::ranges::stable_sort(windows, {}, [](const Window& each) {
+    const std::vector<Window> of_replicas =
+        windows | std::views::filter(is_of_idle_replicas) | std::ranges::to<std::vector>();
+    const auto needs_no_overlap = [&](const Window& window) {
+        return window.lane.kind == LaneKind::overlaps &&
+               std::ranges::any_of(of_replicas, [&](const Window& known) {
+                   return explains(known, window, *window.damage.begin());
+               });
+    };
+    std::ranges::stable_sort(windows, {}, [&](const Window& each) {
         const bool is_quiet = is_of_process(each) && !each.lane.fault.empty();
-        // Idle replicas come before the overlaps, some of which they explain.
-        const bool is_early = is_of_idle_replicas(each) && !is_of_process(each);
         return std::tuple(
-            each.lane.origin, is_early ? LaneKind::overlaps : each.lane.kind, !is_early,
-            !is_of_process(each), is_quiet, is_of_process(each) && !has_plain_break(each),
+            each.lane.origin, needs_no_overlap(each), each.lane.kind, !is_of_process(each),
+            is_quiet, is_of_process(each) && !has_plain_break(each),
             measures_limit(Fault{each.lane.fault}), !each.course, each.lane.is_retried,
             each.course ? -static_cast<int>(each.course->number) : 0, each.first);
     });
