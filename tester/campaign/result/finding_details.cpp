@@ -14,7 +14,7 @@ bool is_at_damage(const CourseStep& step, const Damage& damage) {
     return std::ranges::any_of(damage, [&](const Harm& each) { return step.touches(each.place); });
 }
 
-/// Of the statements of a transaction, one that writes what is damaged says most.
+/// In a transaction, prefer the statement that writes the damaged data.
 std::uint32_t telling_step(const Effect& effect, const Course& course, const Damage& damage) {
     const auto damaged = std::ranges::find_if(
         effect.steps, [&](std::uint32_t each) { return is_at_damage(course.steps[each], damage); });

@@ -12,7 +12,7 @@
 namespace redeliver::tester {
 namespace {
 
-/// Of a text that was cut short. A shorter start tells little, and may be that of another word.
+/// A text that was cut short must keep this many bytes. Fewer could begin another word.
 constexpr std::size_t shortest_start = 6;
 
 bool starts_with_ellipsis(std::string_view text) {
